@@ -3,10 +3,10 @@ package io.github.skywalker.paxos.group.checkpoint;
 import static io.github.skywalker.util.PrintableCopy.printable;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeException;
-import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Capture;
@@ -14,12 +14,10 @@ import io.github.skywalker.machine.Captures;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.protocol.life.LifeView;
-import io.github.skywalker.paxos.runtime.BackgroundWork;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
-import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.RunLoop;
@@ -29,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -49,9 +48,6 @@ public final class CheckpointScheduler {
   /** The pause after a checkpoint has failed, before another one is taken out of turn. */
   private static final long PAUSE_NANOS = 10_000_000_000L;
 
-  /** The first pause while a checkpoint waits for one sync of the log. Later ones double. */
-  private static final long LEAST_POLL_NANOS = 1_000_000;
-
   /** The time for which a small checkpoint waits for others that can share its sync. */
   private static final long SHARING_NANOS = 5_000_000;
 
@@ -66,6 +62,44 @@ public final class CheckpointScheduler {
   /** The built-in state at one instance. */
   private record Point(GroupImage image, OptionalInt lastChecksum) {}
 
+  private enum Phase {
+    IDLE,
+    /** A witness has chosen the state of its next checkpoint, and waits for the log. */
+    AWAITING_HINT,
+    RUNNING
+  }
+
+  /** A reason for the next or the running checkpoint that changes how it is taken. */
+  private enum Reason {
+    /** The log must free space, so the checkpoint is due at once. */
+    SPACE,
+    /** Another node needs a smaller checkpoint, which may replace one of the same instance. */
+    RENEWAL,
+    /** The log of the node exceeds its bound, so only this checkpoint is kept. Rule C20. */
+    LOG_BOUND,
+    /** A bound of the node asks many groups, whose checkpoints share a sync. Rule C21. */
+    SHARED_SYNC
+  }
+
+  /** Something that a wanted checkpoint waits for. */
+  private enum Wait {
+    /** A timer runs until the budget allows the checkpoint. */
+    BUDGET,
+    /** An entry is on its way that takes the instance of a planned skip. */
+    SKIP,
+    /** The checkpoint is wanted for space, and {@link #needsDecisions} still holds. */
+    DECISIONS
+  }
+
+  /** The result of the last checkpoint since the start. */
+  private enum Result {
+    NONE,
+    SUCCEEDED,
+    FAILED
+  }
+
+  private final GroupContext context;
+
   private final GroupOptions options;
   private final LogHint hint;
   private final Supplier<LifeView> life;
@@ -73,17 +107,12 @@ public final class CheckpointScheduler {
   private final Replica replica;
   private final Applier applier;
   private final NewMachines newMachines;
-  private final Disk disk;
   private final RunLoop loop;
-  private final Executor background;
-  private final BackgroundWork work;
   private final LogCleaner cleaner;
   private final CheckpointPins inUse;
   private final CheckpointChecks checks;
   private final CheckpointSpace space;
   private final Clock clock;
-  private final Executor callbacks;
-  private final NodeObserver observer;
   private final Runnable progressed;
 
   /** Whether all machines of the group support checkpoints. */
@@ -107,49 +136,21 @@ public final class CheckpointScheduler {
   /** Decides the next {@link #share}. */
   private long seed;
 
-  /** Whether a checkpoint is being taken. */
-  private volatile boolean running;
+  private volatile Phase phase = Phase.IDLE;
 
-  /** The state of a witness's next checkpoint, while it waits for the log. */
-  private volatile @Nullable Point awaitsHint;
+  /** The state of the next checkpoint in {@link Phase#AWAITING_HINT}; otherwise null. */
+  private @Nullable Point awaitsHint;
 
-  /** Whether a checkpoint for space was wanted, and {@link #needsDecisions} still holds. */
-  private volatile boolean awaitsDecisions;
-
-  /** Whether the log must free space, so that the next checkpoint is due at once. */
-  private volatile boolean spaceNeeded;
-
-  /**
-   * Whether a checkpoint has ended since the start. The first one is tried with any free space,
-   * because the state may have become smaller.
-   */
-  private boolean hasTried;
+  /* These sets are replaced and never changed, so other threads can read them. */
+  private volatile Set<Reason> reasons = Set.of();
+  private volatile Set<Wait> waits = Set.of();
 
   /** The earliest time of a checkpoint that only {@linkplain #measureState measures the state}. */
   private long measureAt;
 
-  /** Whether the last checkpoint has failed, and when. */
-  private boolean lastFailed;
+  private Result last = Result.NONE;
 
   private long failedAt;
-
-  /** Whether a timer runs until the budget allows a checkpoint that is due. */
-  private boolean awaitsBudget;
-
-  /** Whether an entry is on its way that takes the instance of a planned skip. */
-  private boolean settlesSkip;
-
-  /** Whether the next checkpoint may replace one of the same instance, for another node. */
-  private volatile boolean renews;
-
-  /** Whether the next checkpoint is taken for the bound of the node's log. Rule C20. */
-  private volatile boolean shortensLog;
-
-  /** Whether the next checkpoint may share its sync with those of other groups. Rule C21. */
-  private volatile boolean sharesSync;
-
-  /** Whether the running checkpoint must fail, because the group has halted without its hint. */
-  private volatile boolean lacksHint;
 
   private volatile boolean closed;
 
@@ -175,6 +176,7 @@ public final class CheckpointScheduler {
       LogHint hint,
       Supplier<LifeView> life,
       long seed) {
+    this.context = context;
     this.life = life;
     this.hint = hint;
     this.options = context.options();
@@ -182,10 +184,7 @@ public final class CheckpointScheduler {
     this.replica = replica;
     this.applier = applier;
     this.newMachines = newMachines;
-    this.disk = context.disk();
     this.loop = context.loop();
-    this.background = context.checkpointLoop();
-    this.work = context.work();
     this.cleaner = cleaner;
     this.inUse = inUse;
     this.checks = checks;
@@ -194,32 +193,34 @@ public final class CheckpointScheduler {
             kept,
             inUse,
             cleaner,
-            background,
+            context.checkpointLoop(),
             applier.machines().storeOwnState(),
-            new CheckpointSpace.Progress() {
-              @Override
-              public boolean isClosed() {
-                return closed;
-              }
-
-              @Override
-              public long loggedBytes() {
-                return bytes;
-              }
-            });
+            () -> closed,
+            () -> bytes);
     this.clock = context.clock();
     this.measureAt = clock.nanos();
-    this.callbacks = context.callbacks();
-    this.observer = context.observer();
     this.progressed = context.progressed();
     this.seed = seed;
     this.possible = applier.machines().hasCheckpoints();
     this.share = drawShare();
   }
 
+  private static <T extends Enum<T>> Set<T> with(Set<T> set, T element, boolean isIn) {
+    if (set.contains(element) == isIn) {
+      return set;
+    }
+    Set<T> one = Set.of(element);
+    return Sets.immutableEnumSet(isIn ? Sets.union(set, one) : Sets.difference(set, one));
+  }
+
   private void ask(CompletableFuture<Long> taken) {
     asked = asked.isEmpty() ? new ArrayList<>() : asked;
     asked.add(taken);
+    consider();
+  }
+
+  private boolean isIdle() {
+    return phase != Phase.RUNNING && asked.isEmpty() && !pauses();
   }
 
   private double drawShare() {
@@ -243,17 +244,16 @@ public final class CheckpointScheduler {
    * group has learned these.
    */
   public void consider() {
-    if (awaitsDecisions && !needsDecisions()) {
-      awaitsDecisions = false;
+    if (waits.contains(Wait.DECISIONS)) {
+      waits = with(waits, Wait.DECISIONS, needsDecisions());
     }
-    if (running && !closed) {
+    if (phase == Phase.RUNNING && !closed) {
       return;
     }
     String reason = whyNot();
     if (reason != null) {
-      awaitsHint = null;
-      shortensLog = false;
-      sharesSync = false;
+      awaitHint(null);
+      reasons = with(with(reasons, Reason.LOG_BOUND, false), Reason.SHARED_SYNC, false);
       space.forgetOwed();
       refuseAll(reason);
       return;
@@ -268,7 +268,7 @@ public final class CheckpointScheduler {
             || bytes >= share * options.checkpointBytesAfter(copied);
     // A restart would load the checkpoint, whose code may be the cause of the dispute. Rule H8.
     boolean isWanted =
-        spaceNeeded
+        needsSpace()
             || !asked.isEmpty()
             || (due && !life.get().isInDispute() && hasBudget())
             || (lacksNamedState() && !pauses() && hasRoom());
@@ -278,7 +278,7 @@ public final class CheckpointScheduler {
       Point point = NoMachine.isIn(options) ? storedPoint() : presentPoint();
 
       if (point != null) {
-        take(point.image, point.lastChecksum);
+        take(point);
       }
     }
   }
@@ -294,15 +294,10 @@ public final class CheckpointScheduler {
 
   /** A planned skip counts at one instance, which an idle group would never decide. Rule K5. */
   private void settlePlannedSkip() {
-    if (!settlesSkip) {
-      settlesSkip = true;
-      Runnable again =
-          () -> {
-            settlesSkip = false;
-            consider();
-          };
+    if (!waits.contains(Wait.SKIP)) {
+      waits = with(waits, Wait.SKIP, true);
       long pause = options.retryPeriod().toNanos();
-      hint.fillNextInstance(() -> loop.execute(() -> loop.at(clock.nanos() + pause, again)));
+      hint.fillNextInstance(() -> loop.execute(() -> endWaitAfter(pause, Wait.SKIP)));
     }
   }
 
@@ -328,20 +323,24 @@ public final class CheckpointScheduler {
 
   /** Only a checkpoint that nobody waits for asks the budget. Rule Q18. */
   private boolean hasBudget() {
-    if (awaitsBudget) {
+    if (waits.contains(Wait.BUDGET)) {
       return false;
     }
-    long wait = work.pauseNanos(BackgroundJob.CHECKPOINT);
-    awaitsBudget = wait > 0;
-    if (awaitsBudget) {
-      loop.at(
-          clock.nanos() + wait,
-          () -> {
-            awaitsBudget = false;
-            consider();
-          });
+    long pause = context.work().pauseNanos(BackgroundJob.CHECKPOINT);
+    if (pause > 0) {
+      waits = with(waits, Wait.BUDGET, true);
+      endWaitAfter(pause, Wait.BUDGET);
     }
-    return !awaitsBudget;
+    return pause <= 0;
+  }
+
+  private void endWaitAfter(long nanos, Wait wait) {
+    loop.at(
+        clock.nanos() + nanos,
+        () -> {
+          waits = with(waits, wait, false);
+          consider();
+        });
   }
 
   private Point presentPoint() {
@@ -359,19 +358,23 @@ public final class CheckpointScheduler {
       hint.writeSoon();
     }
     boolean isStored = hint.storedUpTo() >= point.image.instance();
-    awaitsHint = isStored ? null : point;
+    awaitHint(isStored ? null : point);
     progressed.run();
     return isStored ? point : null;
+  }
+
+  /** Begins the wait of a witness for its log, or ends it if the state is null. */
+  private void awaitHint(@Nullable Point point) {
+    awaitsHint = point;
+    if (phase != Phase.RUNNING) {
+      phase = point == null ? Phase.IDLE : Phase.AWAITING_HINT;
+    }
   }
 
   /** Takes a checkpoint now; completes with its instance. Thread: any. */
   public CompletableFuture<Long> take() {
     CompletableFuture<Long> future = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          ask(future);
-          consider();
-        });
+    loop.execute(() -> ask(future));
     return future;
   }
 
@@ -387,13 +390,12 @@ public final class CheckpointScheduler {
 
   private void takeIfPossible(CompletableFuture<Long> future) {
     long at = replica.chosenUpTo();
-    if (running) {
+    if (phase == Phase.RUNNING) {
       afterRunning(() -> takeIfPossible(future));
     } else if (!hasRoom() || isUnusable(at) || maySkip(at) || replica.hasVoteForSkip()) {
       future.complete(0L);
     } else {
       ask(future);
-      consider();
     }
   }
 
@@ -402,10 +404,8 @@ public final class CheckpointScheduler {
    * nothing if that is not possible now; the node asks again.
    */
   public void takeFrom(long instance) {
-    boolean isIdle = !running && asked.isEmpty() && !pauses();
-    if (isIdle && kept.newest() < instance && instance <= replica.chosenUpTo()) {
+    if (isIdle() && kept.newest() < instance && instance <= replica.chosenUpTo()) {
       ask(new CompletableFuture<>());
-      consider();
     }
   }
 
@@ -414,16 +414,14 @@ public final class CheckpointScheduler {
    * followed. The machines may have deleted files since then. Rule C19.
    */
   public void renew() {
-    boolean isIdle = !running && asked.isEmpty() && !pauses();
-    if (isIdle && clock.nanos() - measureAt >= 0 && !life.get().keepsLog() && whyNot() == null) {
-      renews = true;
+    if (isIdle() && clock.nanos() - measureAt >= 0 && !life.get().keepsLog() && whyNot() == null) {
+      reasons = with(reasons, Reason.RENEWAL, true);
       ask(new CompletableFuture<>());
-      consider();
     }
   }
 
   private boolean pauses() {
-    return lastFailed && clock.nanos() - failedAt < PAUSE_NANOS;
+    return last == Result.FAILED && clock.nanos() - failedAt < PAUSE_NANOS;
   }
 
   /**
@@ -482,12 +480,11 @@ public final class CheckpointScheduler {
   }
 
   private void takeForBound(boolean ofLog) {
-    if (!running && asked.isEmpty() && !pauses() && !needsDecisions()) {
+    if (isIdle() && !needsDecisions()) {
       // A shared sync protects only the newest checkpoint of a group.
-      sharesSync = !options.hasKeptCheckpoints() || options.keptCheckpoints() == 1;
-      shortensLog = ofLog && sharesSync;
+      boolean shares = !options.hasKeptCheckpoints() || options.keptCheckpoints() == 1;
+      reasons = with(with(reasons, Reason.SHARED_SYNC, shares), Reason.LOG_BOUND, ofLog && shares);
       ask(new CompletableFuture<>());
-      consider();
     }
   }
 
@@ -501,13 +498,14 @@ public final class CheckpointScheduler {
    * same instance, which frees the files that the machines have deleted. Rule C14.
    */
   public void takeForSpace() {
-    awaitsDecisions = needsDecisions();
+    waits = with(waits, Wait.DECISIONS, needsDecisions());
     // A fast load may have used the margin of the room, and only a checkpoint frees space.
-    long copied = hasTried ? kept.copiedBytes() : 0;
-    if (!running
+    // The first one is tried with any free space, because the state may have become smaller.
+    long copied = last == Result.NONE ? 0 : kept.copiedBytes();
+    if (phase != Phase.RUNNING
         && !pauses()
         && (space.copiesLittle() || space.linkedBytes() > copied || cleaner.hasRoomFor(copied))) {
-      spaceNeeded = true;
+      reasons = with(reasons, Reason.SPACE, true);
       consider();
     }
   }
@@ -542,18 +540,18 @@ public final class CheckpointScheduler {
 
   /** Returns whether a checkpoint is being taken. Thread: any. */
   public boolean isRunning() {
-    return running || awaitsHint != null;
+    return phase != Phase.IDLE;
   }
 
   /** Returns whether the running or the next checkpoint needs writes of the log. Thread: any. */
   public boolean waitsForLog() {
-    return awaitsHint != null
-        || awaitsDecisions
-        || (running && applier.queue().waitsForLog(countsFrom));
+    return phase == Phase.AWAITING_HINT
+        || waits.contains(Wait.DECISIONS)
+        || (phase == Phase.RUNNING && applier.queue().waitsForLog(countsFrom));
   }
 
   private boolean mayReplace(long instance) {
-    return (spaceNeeded || renews)
+    return (needsSpace() || reasons.contains(Reason.RENEWAL))
         && instance == kept.newest()
         && space.linkedBytes() > 0
         && !kept.markers().isDamaged()
@@ -593,16 +591,11 @@ public final class CheckpointScheduler {
     return nothing ? "nothing was executed yet" : null;
   }
 
-  /**
-   * The time of a capture, the size of the previous copy, and the size of the values since then.
-   */
-  private record Start(long nanos, long copiedBytes, long loggedBytes) {}
-
-  private void take(GroupImage image, OptionalInt lastChecksum) {
-    List<CompletableFuture<Long>> waiting = asked;
+  private void take(Point point) {
+    GroupImage image = point.image;
+    Attempt attempt = new Attempt(point);
     asked = List.of();
-    Start began = new Start(clock.nanos(), kept.copiedBytes(), bytes);
-    running = true;
+    phase = Phase.RUNNING;
     space.checkpointBegins();
     bytes = 0;
     commands = 0;
@@ -610,120 +603,168 @@ public final class CheckpointScheduler {
     share = drawShare();
     progressed.run();
     if (kept.newest() >= image.instance() && !mayReplace(image.instance())) {
-      succeeded(waiting, image.instance());
-      return;
+      attempt.succeeded(image.instance());
+    } else {
+      // The instance is later than the image only on a witness, which captures nothing.
+      applier.captures().checkpoint(replica.chosenUpTo(), attempt);
     }
-    boolean mayWait =
-        !spaceNeeded && !shortensLog && !replica.onlyLearns() && replica.disagreement() == null;
-    NewMachines.Completion marks = newMachines.completion(kept, disk);
-    NewMachines.Completion completion =
-        directory -> {
-          marks.complete(directory);
-          LastValueMark.write(disk, directory, lastChecksum);
-        };
-    applier
-        .captures()
-        .checkpoint(
-            replica.chosenUpTo(), // Later than the image only on a witness, which captures nothing.
-            new Captures.Callback() {
-              @Override
-              public void captured(Capture capture) {
-                CheckpointChecks.Pending pending =
-                    checks.begin(
-                        image, () -> isWanted(image.instance()), cleaner::isDiskNearlyFull);
-                Runnable write = () -> write(image, capture, completion, pending, began, waiting);
-                if ((mayWait || keepsLog()) && hint.storedUpTo() < image.instance()) {
-                  hint.writeSoon();
-                  loop.execute(() -> afterHint(image.instance(), clock.nanos(), write));
-                } else {
-                  write.run();
-                }
-              }
+  }
 
-              @Override
-              public void failed(Throwable why) {
-                loop.execute(() -> CheckpointScheduler.this.failed(waiting, image.instance(), why));
-              }
-            });
+  /** One checkpoint, from the capture of the machines to the answers. */
+  private final class Attempt implements Captures.Callback, CheckpointWriter.Listener {
+    private final GroupImage image;
+    private final OptionalInt lastChecksum;
+    private final List<CompletableFuture<Long>> waiting = asked;
+    private final NewMachines.Completion marks = newMachines.completion(kept, context.disk());
+    private final long began = clock.nanos();
+
+    /* The size of the previous copy, and the size of the values since then. */
+    private final long copiedBefore = kept.copiedBytes();
+    private final long loggedBytes = bytes;
+
+    private final boolean mayWait =
+        !needsSpace()
+            && !reasons.contains(Reason.LOG_BOUND)
+            && !replica.onlyLearns()
+            && replica.disagreement() == null;
+
+    /** Whether the checkpoint must fail, because the group has halted without its hint. */
+    private volatile boolean lacksHint;
+
+    Attempt(Point point) {
+      this.image = point.image;
+      this.lastChecksum = point.lastChecksum;
+    }
+
+    /** Thread: any. */
+    private boolean isWanted() {
+      return !closed && !lacksHint && loaded <= image.instance();
+    }
+
+    /** Thread: apply loop. */
+    @Override
+    public void captured(Capture capture) {
+      CheckpointWriter writer =
+          new CheckpointWriter(
+              kept,
+              image,
+              capture,
+              directory -> {
+                marks.complete(directory);
+                LastValueMark.write(context.disk(), directory, lastChecksum);
+                CheckpointRequests.write(context.disk(), directory, capture);
+              },
+              checks.begin(image, this::isWanted, cleaner::isDiskNearlyFull),
+              lane(),
+              this::isWanted,
+              reasons.contains(Reason.SHARED_SYNC) ? this::afterOtherGroups : null,
+              this);
+      if ((mayWait || keepsLog()) && hint.storedUpTo() < image.instance()) {
+        new HintWait(
+                context, replica, hint, cleaner, CheckpointScheduler.this::keepsLog, () -> closed)
+            .await(
+                image.instance(),
+                hasHalted -> {
+                  lacksHint = hasHalted;
+                  writer.start();
+                });
+      } else {
+        writer.start();
+      }
+    }
+
+    private Executor lane() {
+      return context.work().counting(BackgroundJob.CHECKPOINT, context.checkpointLoop());
+    }
+
+    /** Thread: any. */
+    private void afterOtherGroups(Runnable seal) {
+      loop.execute(() -> loop.at(clock.nanos() + SHARING_NANOS, () -> lane().execute(seal)));
+    }
+
+    /** Thread: any. */
+    @Override
+    public boolean mayReplace(long instance) {
+      return CheckpointScheduler.this.mayReplace(instance);
+    }
+
+    /** Thread: the loop that writes checkpoints. */
+    @Override
+    public void written(CheckpointManifest manifest) {
+      tidy();
+      loop.execute(() -> report(manifest));
+    }
+
+    /** Thread: any. */
+    @Override
+    public void failed(Throwable why) {
+      applier.captures().callFailed(why);
+      loop.execute(() -> reportFailure(why));
+    }
+
+    private void report(CheckpointManifest manifest) {
+      Duration time = Duration.ofNanos(Math.max(0, clock.nanos() - began));
+      measureAt = clock.nanos() + Math.max(MEASURE_PAUSE_NANOS, 4 * time.toNanos());
+      space.written(copiedBefore, loggedBytes);
+      context
+          .observer()
+          .checkpointed(options.id(), manifest.instance(), manifest.totalBytes(), time);
+      String line = "Group {}: checkpoint at instance {}, {} bytes in {} ms";
+      Object[] values = {kept.label(), manifest.instance(), manifest.totalBytes(), time.toMillis()};
+      if (time.compareTo(LONG_TIME) >= 0) {
+        log.info(line, values);
+      } else {
+        log.debug(line, values); // A node can have thousands of groups.
+      }
+      succeeded(manifest.instance());
+    }
+
+    void succeeded(long instance) {
+      last = Result.SUCCEEDED;
+      checks.succeeded();
+      context.callbacks().execute(() -> waiting.forEach(future -> future.complete(instance)));
+      over();
+    }
+
+    private void reportFailure(Throwable why) {
+      long instance = image.instance();
+      if (!closed && loaded > instance) {
+        succeeded(loaded);
+        return;
+      }
+      last = Result.FAILED;
+      failedAt = clock.nanos();
+      if (!closed) {
+        log.warn(
+            "Group {}: the checkpoint of instance {} could not be taken. The previous one remains"
+                + " in use.",
+            kept.label(),
+            instance,
+            printable(why));
+        context.observer().checkpointFailed(options.id(), ExceptionText.rawMessage(why));
+        if (!applier.isStopped()) {
+          checks.failed(why);
+        }
+        if (lacksNamedState()) {
+          loop.at(
+              failedAt + PAUSE_NANOS,
+              CheckpointScheduler.this::consider); // An idle group has no further step.
+        }
+      }
+      Status status = closed ? Status.STOPPED : Status.INVALID_NODE;
+      fail(waiting, status, "it could not be written: " + ExceptionText.quote(why), why);
+      over();
+    }
+  }
+
+  /** Thread: any. */
+  private boolean needsSpace() {
+    return reasons.contains(Reason.SPACE);
   }
 
   /** Whether a dispute or a wait needs the log, and the disk allows that. Thread: any. */
   private boolean keepsLog() {
-    return life.get().keepsLog() && !spaceNeeded;
-  }
-
-  /**
-   * Waits until the log shows that an instance is chosen. A start deletes the whole log below a
-   * checkpoint that is ahead of the hint. A dispute or a wait needs that log, and so does a machine
-   * that cannot load the checkpoint. The deadline is for a replica that writes no hint, and for a
-   * log without space; a slow disk may take any time. A write that has failed halts the group, and
-   * fails the checkpoint. Rules C27, H8, K7.
-   */
-  private void afterHint(long instance, long began, Runnable then) {
-    long waited = clock.nanos() - began;
-    boolean givesUp =
-        cleaner.isShortOfSpace()
-            ? waited >= PAUSE_NANOS || !keepsLog()
-            : waited >= PAUSE_NANOS && !hint.isWriting();
-    boolean isStored = hint.storedUpTo() >= instance;
-    lacksHint = !isStored && replica.haltReason() != null;
-    if (closed || isStored || lacksHint || givesUp) {
-      then.run();
-    } else {
-      long pause = Math.min(LEAST_POLL_NANOS + waited, options.retryPeriod().toNanos());
-      loop.at(clock.nanos() + pause, () -> afterHint(instance, began, then));
-    }
-  }
-
-  private void write(
-      GroupImage image,
-      Capture capture,
-      NewMachines.Completion completion,
-      CheckpointChecks.Pending pending,
-      Start began,
-      List<CompletableFuture<Long>> waiting) {
-    new CheckpointWriter(
-            kept,
-            image,
-            capture,
-            directory -> {
-              completion.complete(directory);
-              CheckpointRequests.write(disk, directory, capture);
-            },
-            pending,
-            work.counting(BackgroundJob.CHECKPOINT, background),
-            () -> isWanted(image.instance()),
-            sharesSync ? this::afterOtherGroups : null,
-            new CheckpointWriter.Listener() {
-              @Override
-              public boolean mayReplace(long instance) {
-                return CheckpointScheduler.this.mayReplace(instance);
-              }
-
-              @Override
-              public void written(CheckpointManifest manifest) {
-                tidy();
-                loop.execute(() -> CheckpointScheduler.this.written(manifest, began, waiting));
-              }
-
-              @Override
-              public void failed(Throwable why) {
-                applier.captures().callFailed(why);
-                loop.execute(() -> CheckpointScheduler.this.failed(waiting, image.instance(), why));
-              }
-            })
-        .start();
-  }
-
-  /** Thread: any. */
-  private boolean isWanted(long instance) {
-    return !closed && !lacksHint && loaded <= instance;
-  }
-
-  /** Thread: any. */
-  private void afterOtherGroups(Runnable seal) {
-    Executor lane = work.counting(BackgroundJob.CHECKPOINT, background);
-    loop.execute(() -> loop.at(clock.nanos() + SHARING_NANOS, () -> lane.execute(seal)));
+    return life.get().keepsLog() && !needsSpace();
   }
 
   /**
@@ -734,13 +775,16 @@ public final class CheckpointScheduler {
   private void tidy() {
     boolean keepsLog = keepsLog();
     long oldest = keepsLog ? Iterables.getLast(kept.instances(), 0L) : 0;
-    int count = spaceNeeded || (shortensLog && !keepsLog) ? 1 : options.keptCheckpoints();
+    int count =
+        needsSpace() || (reasons.contains(Reason.LOG_BOUND) && !keepsLog)
+            ? 1
+            : options.keptCheckpoints();
     try {
       kept.keep(count, each -> each == oldest || inUse.mustKeep(each));
     } catch (IOException failed) {
       log.warn("Group {}: old checkpoints could not be deleted.", kept.label(), failed);
     }
-    if (spaceNeeded) {
+    if (needsSpace()) {
       cleaner.cleanAll();
     } else if (!keepsLog && !checks.awaitsProof()) {
       cleaner.clean();
@@ -749,62 +793,14 @@ public final class CheckpointScheduler {
 
   /** Deletes the checkpoints and the log that only a dispute has kept. Thread: any. */
   public void tidyAgain() {
-    background.execute(
-        () -> {
-          if (!closed && !life.get().keepsLog() && !kept.markers().isDamaged()) {
-            tidy();
-          }
-        });
-  }
-
-  private void written(
-      CheckpointManifest manifest, Start began, List<CompletableFuture<Long>> waiting) {
-    Duration time = Duration.ofNanos(Math.max(0, clock.nanos() - began.nanos));
-    measureAt = clock.nanos() + Math.max(MEASURE_PAUSE_NANOS, 4 * time.toNanos());
-    space.written(began.copiedBytes, began.loggedBytes);
-    observer.checkpointed(options.id(), manifest.instance(), manifest.totalBytes(), time);
-    String line = "Group {}: checkpoint at instance {}, {} bytes in {} ms";
-    Object[] values = {kept.label(), manifest.instance(), manifest.totalBytes(), time.toMillis()};
-    if (time.compareTo(LONG_TIME) >= 0) {
-      log.info(line, values);
-    } else {
-      log.debug(line, values); // A node can have thousands of groups.
-    }
-    succeeded(waiting, manifest.instance());
-  }
-
-  private void succeeded(List<CompletableFuture<Long>> waiting, long instance) {
-    lastFailed = false;
-    checks.succeeded();
-    callbacks.execute(() -> waiting.forEach(future -> future.complete(instance)));
-    over();
-  }
-
-  private void failed(List<CompletableFuture<Long>> waiting, long instance, Throwable why) {
-    if (!closed && loaded > instance) {
-      succeeded(waiting, loaded);
-      return;
-    }
-    lastFailed = true;
-    failedAt = clock.nanos();
-    if (!closed) {
-      log.warn(
-          "Group {}: the checkpoint of instance {} could not be taken. The previous one remains in"
-              + " use.",
-          kept.label(),
-          instance,
-          printable(why));
-      observer.checkpointFailed(options.id(), ExceptionText.rawMessage(why));
-      if (!applier.isStopped()) {
-        checks.failed(why);
-      }
-      if (lacksNamedState()) {
-        loop.at(failedAt + PAUSE_NANOS, this::consider); // An idle group has no further step.
-      }
-    }
-    Status status = closed ? Status.STOPPED : Status.INVALID_NODE;
-    fail(waiting, status, "it could not be written: " + ExceptionText.quote(why), why);
-    over();
+    context
+        .checkpointLoop()
+        .execute(
+            () -> {
+              if (!closed && !life.get().keepsLog() && !kept.markers().isDamaged()) {
+                tidy();
+              }
+            });
   }
 
   private void fail(
@@ -815,18 +811,15 @@ public final class CheckpointScheduler {
     NodeException failure =
         new NodeException(status, "No checkpoint of group " + kept.label() + ": " + reason);
     failure.initCause(cause);
-    callbacks.execute(() -> waiting.forEach(future -> future.completeExceptionally(failure)));
+    context
+        .callbacks()
+        .execute(() -> waiting.forEach(future -> future.completeExceptionally(failure)));
   }
 
   private void over() {
-    running = false;
-    lacksHint = false;
+    phase = Phase.IDLE;
+    reasons = Set.of();
     space.checkpointEnded();
-    hasTried = true;
-    spaceNeeded = false;
-    renews = false;
-    shortensLog = false;
-    sharesSync = false;
     progressed.run();
     List<Runnable> waiting = whenEnded;
     whenEnded = List.of();
@@ -837,7 +830,7 @@ public final class CheckpointScheduler {
   /** Counts from a checkpoint that the machines are about to load. */
   void loading(long instance) {
     loaded = instance;
-    awaitsHint = null;
+    awaitHint(null);
     countsFrom = instance;
     bytes = 0;
     commands = 0;
@@ -866,19 +859,18 @@ public final class CheckpointScheduler {
 
   /** Ends the scheduler and deletes all checkpoints, because the group was removed. */
   public void drop() {
-    end(
-        () ->
-            background.execute(
-                () -> {
-                  try {
-                    kept.deleteAll();
-                  } catch (IOException failed) {
-                    log.warn(
-                        "Group {}: the checkpoints of the removed group could not be deleted.",
-                        kept.label(),
-                        failed);
-                  }
-                }));
+    end(() -> context.checkpointLoop().execute(this::deleteAll));
+  }
+
+  private void deleteAll() {
+    try {
+      kept.deleteAll();
+    } catch (IOException failed) {
+      log.warn(
+          "Group {}: the checkpoints of the removed group could not be deleted.",
+          kept.label(),
+          failed);
+    }
   }
 
   /**
@@ -893,7 +885,7 @@ public final class CheckpointScheduler {
 
   /** Runs a task when the checkpoint in progress has ended; at once if there is none. */
   public void afterRunning(Runnable then) {
-    if (running) {
+    if (phase == Phase.RUNNING) {
       whenEnded = SmallLists.with(whenEnded, then);
     } else {
       then.run();

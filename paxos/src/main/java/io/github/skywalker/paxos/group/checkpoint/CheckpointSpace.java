@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,14 +26,6 @@ public final class CheckpointSpace {
   private static final AtomicLongFieldUpdater<CheckpointSpace> OWED =
       AtomicLongFieldUpdater.newUpdater(CheckpointSpace.class, "owedBytes");
 
-  /** The state of the group's checkpointing. Thread: any. */
-  interface Progress {
-    boolean isClosed();
-
-    /** Returns the size of the values since the last capture. */
-    long loggedBytes();
-  }
-
   private static final AtomicIntegerFieldUpdater<CheckpointSpace> DROPPING =
       AtomicIntegerFieldUpdater.newUpdater(CheckpointSpace.class, "isDropping");
 
@@ -39,7 +33,11 @@ public final class CheckpointSpace {
   private final CheckpointPins inUse;
   private final LogCleaner cleaner;
   private final Executor background;
-  private final Progress progress;
+  private final BooleanSupplier isClosed;
+
+  /** Returns the size of the values since the last capture. */
+  private final LongSupplier loggedBytes;
+
   private final boolean storesOwnState;
 
   /** 1 while a task of {@link #dropOld} waits, else 0. */
@@ -60,13 +58,15 @@ public final class CheckpointSpace {
       LogCleaner cleaner,
       Executor background,
       boolean storesOwnState,
-      Progress progress) {
+      BooleanSupplier isClosed,
+      LongSupplier loggedBytes) {
     this.storesOwnState = storesOwnState;
     this.kept = kept;
     this.inUse = inUse;
     this.cleaner = cleaner;
     this.background = background;
-    this.progress = progress;
+    this.isClosed = isClosed;
+    this.loggedBytes = loggedBytes;
   }
 
   /**
@@ -126,12 +126,12 @@ public final class CheckpointSpace {
 
   /** Returns the space that the next checkpoint probably needs for its copies. */
   public long roomBytes() {
-    return roomAfter(progress.loggedBytes());
+    return roomAfter(loggedBytes.getAsLong());
   }
 
   /** Like {@link #roomBytes}, for the {@linkplain #rounded rounded} size of the values. */
   public long roundedRoomBytes() {
-    return roomAfter(rounded(progress.loggedBytes()));
+    return roomAfter(rounded(loggedBytes.getAsLong()));
   }
 
   private long roomAfter(long valueBytes) {
@@ -153,7 +153,7 @@ public final class CheckpointSpace {
    * Returns the size of the values that machines have stored in their files since the last capture.
    */
   public long storedBytes() {
-    return storesOwnState ? progress.loggedBytes() : 0;
+    return storesOwnState ? loggedBytes.getAsLong() : 0;
   }
 
   /** Returns the size of the files that the newest checkpoint has linked. */
@@ -176,7 +176,7 @@ public final class CheckpointSpace {
     background.execute(
         () -> {
           try {
-            if (hasSuspect() && !progress.isClosed()) {
+            if (hasSuspect() && !isClosed.getAsBoolean()) {
               kept.suspect().delete();
               log.warn(
                   "Group {}: the state that was kept for an inspection is deleted, because the disk"
@@ -240,7 +240,7 @@ public final class CheckpointSpace {
 
   /** Returns whether the checkpoints may be deleted or replaced now. */
   public boolean mayDelete() {
-    return !progress.isClosed() && !kept.markers().isDamaged() && !cleaner.isPaused();
+    return !isClosed.getAsBoolean() && !kept.markers().isDamaged() && !cleaner.isPaused();
   }
 
   /** Deletes all checkpoints except the newest one and those in use, and the log that it covers. */
