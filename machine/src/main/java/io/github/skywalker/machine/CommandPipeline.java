@@ -47,16 +47,6 @@ public final class CommandPipeline {
    */
   CommandPipeline(
       int group,
-      List<StateMachine> all,
-      StoredResults results,
-      FeedState feedState,
-      Clock clock,
-      BooleanSupplier stopped) {
-    this(group, () -> all, results, feedState, clock, stopped);
-  }
-
-  CommandPipeline(
-      int group,
       MachineSource source,
       StoredResults results,
       FeedState feedState,

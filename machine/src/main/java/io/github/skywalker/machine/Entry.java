@@ -33,21 +33,7 @@ public record Entry(
     @Nullable RequestId request,
     EntryChecks checks) {
 
-  /** Creates an entry without checks. */
-  public Entry(
-      int node,
-      int boot,
-      long sequence,
-      int machine,
-      long fence,
-      byte[] bytes,
-      int offset,
-      int length,
-      @Nullable RequestId request) {
-    this(node, boot, sequence, machine, fence, bytes, offset, length, request, EntryChecks.NONE);
-  }
-
-  /** Creates an entry without a request id. */
+  /** Creates an entry without a request id and checks. */
   public Entry(
       int node,
       int boot,
@@ -57,7 +43,7 @@ public record Entry(
       byte[] bytes,
       int offset,
       int length) {
-    this(node, boot, sequence, machine, fence, bytes, offset, length, null);
+    this(node, boot, sequence, machine, fence, bytes, offset, length, null, EntryChecks.NONE);
   }
 
   /**
@@ -75,13 +61,13 @@ public record Entry(
   /** The id of an entry whose payload is a {@link SessionStep}. Rule E10. */
   public static final int SESSION = 2;
 
-  /** The id of an entry whose payload is a {@link VersionRaise}. Format 4. Rule U2. */
+  /** The id of an entry whose payload is a {@link VersionRaise}. Rule U2. */
   public static final int RAISE_VERSIONS = 3;
 
-  /** The id of an entry that concerns messages or consumers: {@link FeedEntries}. Format 4. */
+  /** The id of an entry that concerns messages or consumers: {@link FeedEntries}. */
   public static final int FEED = 4;
 
-  /** The id of an entry with consecutive proposals of a session: {@link RunEntry}. Format 4. */
+  /** The id of an entry with consecutive proposals of a session: {@link RunEntry}. */
   public static final int RUN = 5;
 
   /** The id of an entry whose payload is a {@link Skip}. Rule K3. */

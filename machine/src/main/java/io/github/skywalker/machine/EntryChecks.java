@@ -3,8 +3,8 @@ package io.github.skywalker.machine;
 import io.github.skywalker.api.Validity;
 
 /**
- * The checks that the origin of an entry has made, or asks for. All but {@link #NONE} need format
- * 8.
+ * The checks that the origin of an entry has made, or asks for. Entries from before format 8 have
+ * {@link #NONE}.
  *
  * @param validity that of each command in the entry. Rule E18.
  * @param comparesRequest whether the command is compared with others that have its request id. Rule

@@ -44,31 +44,8 @@ public record GroupImage(
   /** The format of a state with a time. */
   private static final byte FORMAT_WITH_TIME = 2;
 
-  /** The format of a state in which a machine has a version. Part of format 4 of the cluster. */
+  /** The format of a state in which a machine has a version. */
   private static final byte FORMAT_WITH_VERSIONS = 3;
-
-  /** Creates the state of a group whose machines have version 0. */
-  public GroupImage(
-      long instance,
-      Membership founding,
-      Membership membership,
-      @Nullable Master master,
-      Ballot masterBallot,
-      SortedMap<Integer, OriginTable.Row> origins,
-      long time) {
-    this(instance, founding, membership, master, masterBallot, origins, time, MachineVersions.NONE);
-  }
-
-  /** Creates the state of a group without a time. */
-  public GroupImage(
-      long instance,
-      Membership founding,
-      Membership membership,
-      @Nullable Master master,
-      Ballot masterBallot,
-      SortedMap<Integer, OriginTable.Row> origins) {
-    this(instance, founding, membership, master, masterBallot, origins, 0);
-  }
 
   /**
    * Copies {@code origins}, and checks that the components are consistent.

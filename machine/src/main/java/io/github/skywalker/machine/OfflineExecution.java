@@ -15,21 +15,7 @@ public final class OfflineExecution {
   private @Nullable MachineFailure failure;
 
   /**
-   * Creates the execution of the values after a state.
-   *
-   * @param machine a machine that holds the same instance as the state
-   * @param state the built-in state; it is changed
-   * @param requests the file of the requests in the checkpoint of that instance; null if there is
-   *     none
-   */
-  public OfflineExecution(
-      int group, StateMachine machine, BuiltInState state, byte @Nullable [] requests)
-      throws IOException {
-    this(group, List.of(machine), state, CheckpointSource.withoutMachines(true, requests));
-  }
-
-  /**
-   * Loads a checkpoint into new machines, for the execution of the values after it.
+   * Loads a checkpoint into machines, for the execution of the values after it.
    *
    * @param state the built-in state of the checkpoint; it is changed
    * @param checkpoint null if the state is that before the first instance
@@ -39,7 +25,7 @@ public final class OfflineExecution {
       throws IOException {
     this.machines =
         new CommandPipeline(
-            group, all, new StoredResults(), new FeedState(null), () -> 0, () -> false);
+            group, () -> all, new StoredResults(), new FeedState(null), () -> 0, () -> false);
     this.state = state;
     try {
       CheckpointSource source =

@@ -21,9 +21,7 @@ public record SessionResult(Kind kind, long number, @Nullable Object output) {
     CANCELLED,
     /** The request id of the proposal is too old; see {@link FirstResult.Refusal#TOO_OLD}. */
     UNKNOWN,
-    /**
-     * Another command has used the request id; see {@link FirstResult.Refusal#CONFLICT}. Format 8.
-     */
+    /** Another command has used the request id; see {@link FirstResult.Refusal#CONFLICT}. */
     CONFLICT,
     /** The sequence number was used, and its result is no longer stored. */
     FORGOTTEN,

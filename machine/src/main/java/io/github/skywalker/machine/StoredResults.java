@@ -55,28 +55,20 @@ public final class StoredResults {
 
   /** Creates an empty store that holds all request ids on the heap. */
   public StoredResults() {
-    this(null, RequestPages.MAX_HEAP_BYTES);
+    this(null, null);
   }
 
   /**
    * Creates an empty store.
    *
    * @param requestIds takes the request ids beyond their bound on the heap; null for no bound
+   * @param recentOutputs has the outputs from before a crash; null if the node has no files
    */
-  public StoredResults(@Nullable PageFile requestIds) {
-    this(requestIds, RequestPages.MAX_HEAP_BYTES);
-  }
-
-  /** Creates a store that also has outputs from before a crash, unless their files are null. */
   public StoredResults(@Nullable PageFile requestIds, @Nullable RecentRecords recentOutputs) {
     this(requestIds, RequestPages.MAX_HEAP_BYTES, recentOutputs);
   }
 
-  StoredResults(@Nullable PageFile requestIds, long maxBytesOfIds) {
-    this(requestIds, maxBytesOfIds, null);
-  }
-
-  private StoredResults(
+  StoredResults(
       @Nullable PageFile requestIds, long maxBytesOfIds, @Nullable RecentRecords recentOutputs) {
     this.recentOutputs = recentOutputs;
     this.requestPages = new RequestPages(requestIds, maxBytesOfIds);

@@ -7,8 +7,7 @@ import java.nio.ByteBuffer;
  * compared as numbers, and so by their eras first. The timestamp of a group therefore rises even
  * when its time is set back, and values of an earlier era cannot undo that. Rule T1.
  *
- * <p>A group begins in era 0, in which a timestamp equals its milliseconds. Later eras need format
- * 3.
+ * <p>A group begins in era 0, in which a timestamp equals its milliseconds.
  */
 public final class Timestamp {
 

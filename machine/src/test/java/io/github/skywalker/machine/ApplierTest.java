@@ -590,7 +590,9 @@ class ApplierTest {
             state.membership(),
             null,
             Ballot.ZERO,
-            new TreeMap<>(Map.of(1, new OriginTable.Row(1, 20)))));
+            new TreeMap<>(Map.of(1, new OriginTable.Row(1, 20))),
+            0,
+            MachineVersions.NONE));
     applier.queue().restore(20, 0, source, true);
     for (int i = 21; i <= 40; i++) {
       decide(later, new Entry(1, 1, i, MACHINE, 0, new byte[100], 0, 100));

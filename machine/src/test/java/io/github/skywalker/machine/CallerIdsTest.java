@@ -133,7 +133,7 @@ final class CallerIdsTest {
   @Test
   @Tag("extended")
   void theCallersAreBoundedAndShareTheHeapOfTheNode(@TempDir Path directory) throws IOException {
-    StoredResults node = new StoredResults(new PageFile(new FileDisk(), directory, "ids", 0));
+    StoredResults node = new StoredResults(new PageFile(new FileDisk(), directory, "ids", 0), null);
     table = new RequestTable(node);
     for (int caller = 0; caller < CallerIds.MAX_CALLERS; caller++) {
       time++;

@@ -59,7 +59,12 @@ final class GroupVersionTest {
   private final Recording machine = new Recording();
   private final CommandPipeline pipeline =
       new CommandPipeline(
-          0, List.of(machine), new StoredResults(), new FeedState(null), Clock.SYSTEM, () -> false);
+          0,
+          () -> List.of(machine),
+          new StoredResults(),
+          new FeedState(null),
+          Clock.SYSTEM,
+          () -> false);
 
   private void execute(long instance, int target, byte[] value) throws Exception {
     Entry entry = new Entry(1, 1, instance, target, 0, value, 0, value.length);

@@ -40,7 +40,12 @@ final class MachineFeedTest {
 
   private final CommandPipeline machines =
       new CommandPipeline(
-          0, List.of(slow), new StoredResults(), new FeedState(null), () -> nanos, () -> false);
+          0,
+          () -> List.of(slow),
+          new StoredResults(),
+          new FeedState(null),
+          () -> nanos,
+          () -> false);
 
   @Test
   void discardingAStoredStateCountsAsACallOfTheMachine() throws Exception {

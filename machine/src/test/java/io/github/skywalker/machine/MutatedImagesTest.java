@@ -25,7 +25,14 @@ class MutatedImagesTest {
 
   private static final GroupImage YOUNG =
       new GroupImage(
-          1, membership(0, 1, 2, 3), membership(0, 1, 2, 3), null, Ballot.ZERO, new TreeMap<>());
+          1,
+          membership(0, 1, 2, 3),
+          membership(0, 1, 2, 3),
+          null,
+          Ballot.ZERO,
+          new TreeMap<>(),
+          0,
+          MachineVersions.NONE);
 
   private static GroupImage old() {
     TreeMap<Integer, OriginTable.Row> origins = new TreeMap<>();
@@ -40,7 +47,8 @@ class MutatedImagesTest {
         new Master(master, 950),
         new Ballot(900, 12, 4, 3),
         origins,
-        1_800_000_000_000L);
+        1_800_000_000_000L,
+        MachineVersions.NONE);
   }
 
   @Test

@@ -101,7 +101,8 @@ final class PassesTest {
                     throw new AssertionError(damage);
                   }));
       machines =
-          new CommandPipeline(1, List.of(machine), new StoredResults(), feed, () -> 0, () -> false);
+          new CommandPipeline(
+              1, () -> List.of(machine), new StoredResults(), feed, () -> 0, () -> false);
       machines.machines().resumeFeed(true);
     }
 
@@ -126,7 +127,8 @@ final class PassesTest {
   private long lastOfSession;
 
   private Entry entry(int machine, byte[] payload, RequestId request) {
-    return new Entry(1, 1, ++sequence, machine, 0, payload, 0, payload.length, request);
+    return new Entry(
+        1, 1, ++sequence, machine, 0, payload, 0, payload.length, request, EntryChecks.NONE);
   }
 
   private Entry opening() {

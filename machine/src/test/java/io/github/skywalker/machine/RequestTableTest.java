@@ -165,7 +165,7 @@ final class RequestTableTest {
   @Test
   void theIdsOfAllGroupsOfANodeHaveOneBoundOnTheHeap(@TempDir Path directory) throws IOException {
     StoredResults node =
-        new StoredResults(new PageFile(new FileDisk(), directory, "ids", 0), 1 << 20);
+        new StoredResults(new PageFile(new FileDisk(), directory, "ids", 0), 1 << 20, null);
     List<RequestTable> groups = Stream.generate(() -> new RequestTable(node)).limit(50).toList();
     int requests = 2_000;
     for (int i = 0; i < requests; i++) {

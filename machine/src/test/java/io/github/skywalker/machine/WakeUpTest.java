@@ -105,7 +105,12 @@ final class WakeUpTest {
       Job job = new Job();
       CommandPipeline machines =
           new CommandPipeline(
-              0, List.of(job), new StoredResults(), new FeedState(null), Clock.SYSTEM, () -> false);
+              0,
+              () -> List.of(job),
+              new StoredResults(),
+              new FeedState(null),
+              Clock.SYSTEM,
+              () -> false);
       machines.restore(restored, NOW + restored * 1_000, new Used(Set.of()), true);
       run(machines, restored + 1, Set.of(90L));
       assertEquals(List.of(91L, 151L), job.calls);
@@ -117,7 +122,12 @@ final class WakeUpTest {
     Job job = new Job();
     CommandPipeline machines =
         new CommandPipeline(
-            0, List.of(job), new StoredResults(), new FeedState(null), Clock.SYSTEM, () -> false);
+            0,
+            () -> List.of(job),
+            new StoredResults(),
+            new FeedState(null),
+            Clock.SYSTEM,
+            () -> false);
     machines.restore(10, NOW + 10_000, new Used(Set.of(1001)), true);
     run(machines, 11, Set.of());
     assertEquals(List.of(11L, 71L, 131L, 191L), job.calls);
@@ -130,7 +140,7 @@ final class WakeUpTest {
     CommandPipeline machines =
         new CommandPipeline(
             0,
-            List.of(job),
+            () -> List.of(job),
             new StoredResults(),
             new FeedState(null),
             Clock.SYSTEM,
@@ -209,7 +219,7 @@ final class WakeUpTest {
     CommandPipeline machines =
         new CommandPipeline(
             0,
-            List.of(machine),
+            () -> List.of(machine),
             new StoredResults(),
             new FeedState(null),
             Clock.SYSTEM,

@@ -59,7 +59,7 @@ public class CodecSpeed {
   @Benchmark
   public int out() throws IOException {
     Value value = Value.batch(batch);
-    Message accept = new Message.Accept(new Ballot(0, 1, 1, 1), 7, value, 6);
+    Message accept = new Message.Accept(new Ballot(0, 1, 1, 1), 7, value, 6, 0);
     Envelope envelope = MessageCodec.write(3, accept);
     CodedOutputStream out = CodedOutputStream.newInstance(frame.clear());
     envelope.writeTo(out);

@@ -9,7 +9,6 @@ import io.github.skywalker.paxos.protocol.core.ElectionLimit;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Ready;
 import io.github.skywalker.paxos.protocol.core.Replica;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.util.Labels;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -83,7 +82,7 @@ public class StepSpeed {
                   id),
               Ballot.ZERO,
               Membership.founding(members),
-              new Grants(id, 1, Long.MIN_VALUE),
+              Plain.grants(id, 1, Long.MIN_VALUE),
               Plain.wallClocks(),
               Plain.shortages(),
               new ElectionLimit(1),

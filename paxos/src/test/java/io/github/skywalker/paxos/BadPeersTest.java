@@ -143,10 +143,14 @@ final class BadPeersTest {
           }
         }
         stranger.say(
-            HeartbeatCodec.write(
-                Plain.heartbeat(odd, odd, List.of(Plain.progress(0, odd, Participation.VOTES))),
-                odd,
-                0),
+            Envelope.newBuilder()
+                .setHeartbeat(
+                    HeartbeatCodec.write(
+                            Plain.heartbeat(
+                                odd, odd, List.of(Plain.progress(0, odd, Participation.VOTES))),
+                            false)
+                        .setSyncedBatch(odd))
+                .build(),
             HeartbeatCodec.write(new Heartbeats.Grant(odd, 1, odd, MessageSamples.STAMP, odd, 0)));
       }
       stranger.say(MessageCodec.write(78, new Message.Learn(1)));

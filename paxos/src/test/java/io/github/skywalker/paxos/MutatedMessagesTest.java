@@ -13,7 +13,6 @@ import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Message;
 import io.github.skywalker.paxos.protocol.core.Ready;
 import io.github.skywalker.paxos.protocol.core.Replica;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.runtime.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec;
@@ -131,7 +130,7 @@ class MutatedMessagesTest {
             Plain.options(SELF, 1, true, 8, 10_000, 100, 0, 1_000, () -> Long.MAX_VALUE, 1),
             Ballot.ZERO,
             MessageSamples.FOUNDING,
-            new Grants(SELF, 1, Long.MIN_VALUE),
+            Plain.grants(SELF, 1, Long.MIN_VALUE),
             Plain.wallClocks(),
             Plain.shortages(),
             new ElectionLimit(1),
@@ -149,7 +148,7 @@ class MutatedMessagesTest {
       step(
           replica,
           new Event.Received(
-              1, new Message.Promise(mine, 1, 1, 0, List.of(), MessageSamples.STAMP)));
+              1, new Message.Promise(mine, 1, 1, 0, List.of(), MessageSamples.STAMP, 0)));
     }
     assertEquals(
         role == 2 ? GroupReport.Phase.PREPARED : GroupReport.Phase.PREPARING, replica.phase());

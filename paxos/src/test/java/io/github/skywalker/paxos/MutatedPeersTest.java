@@ -18,6 +18,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.GroupImage;
+import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.OriginTable;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.network.BoundAddress;
@@ -152,14 +153,17 @@ final class MutatedPeersTest {
                 OFFERED_INSTANCE,
                 new GroupImage(
                         OFFERED_INSTANCE,
-                        MessageSamples.FOUNDING,
-                        // The state must be able to follow from the values that the node has
+                        MessageSamples
+                            .FOUNDING, // The state must be able to follow from the values that the
+                        // node has
                         // learned.
                         new Membership(OFFERED_INSTANCE - 2, MessageSamples.FOUNDING.members()),
                         new Master(
                             MessageSamples.FOUNDING.find(2).orElseThrow(), OFFERED_INSTANCE - 1),
                         new Ballot(OFFERED_INSTANCE - 2, 1_000, 2, 1_000),
-                        new TreeMap<>(Map.of(2, new OriginTable.Row(1_000, 1))))
+                        new TreeMap<>(Map.of(2, new OriginTable.Row(1_000, 1))),
+                        0,
+                        MachineVersions.NONE)
                     .encode(),
                 List.of(new CheckpointManifest.Item("machine-1001/executed", 18, crc(file))))
             .encode();
@@ -213,22 +217,23 @@ final class MutatedPeersTest {
                   UpgradeAnswer.newBuilder().setCall(3).setStep(step).addNodes(member(2))));
     }
     envelopes.add(
-        HeartbeatCodec.write(
-            Plain.heartbeat(
-                5,
-                3,
-                List.of(
-                    Plain.progress(
-                        GROUP,
-                        10,
-                        Participation.VOTES,
-                        Set.of(1001, 1002),
-                        0,
-                        Hosting.OPEN,
-                        true))),
-            9,
-            0)
-            .toBuilder());
+        Envelope.newBuilder()
+            .setHeartbeat(
+                HeartbeatCodec.write(
+                        Plain.heartbeat(
+                            5,
+                            3,
+                            List.of(
+                                Plain.progress(
+                                    GROUP,
+                                    10,
+                                    Participation.VOTES,
+                                    Set.of(1001, 1002),
+                                    0,
+                                    Hosting.OPEN,
+                                    true))),
+                        false)
+                    .setSyncedBatch(9)));
     envelopes.add(
         HeartbeatCodec.write(new Heartbeats.Grant(5, 1, 100, MessageSamples.STAMP, 3, 0))
             .toBuilder());

@@ -17,7 +17,6 @@ import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.core.ElectionLimit;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Replica;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RequestBounds;
 import java.util.List;
@@ -57,7 +56,7 @@ public class ProposalsStress {
                 Plain.options(1, 1, true, 8, 10_000, 100, 0, 1_000, () -> 0, 1),
                 Ballot.ZERO,
                 ALONE,
-                new Grants(1, 1, Long.MIN_VALUE),
+                Plain.grants(1, 1, Long.MIN_VALUE),
                 Plain.wallClocks(),
                 Plain.shortages(),
                 new ElectionLimit(1),

@@ -87,19 +87,17 @@ record CheckpointHooks(
 
   @Override
   public CheckpointSender newSender() {
-    return services
-        .peers()
-        .checkpoints()
-        .sender(
-            kept,
-            inUse,
-            damage -> life.post(faultOf(damage)),
-            this::offersStateTo,
-            () -> DisputeCodec.write(life.view().dispute().decision()),
-            context.isWitness(),
-            node ->
-                context.options().id() != Catalog.GROUP
-                    && services.peers().grants().isWitness(node));
+    return new CheckpointSender(
+        kept,
+        inUse,
+        services.peers().network(),
+        services.resources().options().maxFrameBytes() / 2,
+        damage -> life.post(faultOf(damage)),
+        this::offersStateTo,
+        () -> DisputeCodec.write(life.view().dispute().decision()),
+        context.isWitness(),
+        node ->
+            context.options().id() != Catalog.GROUP && services.peers().grants().isWitness(node));
   }
 
   @Override

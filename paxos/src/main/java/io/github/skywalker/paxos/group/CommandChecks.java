@@ -72,7 +72,7 @@ final class CommandChecks {
   }
 
   private @Nullable CommandCheck checkOf(int machine) {
-    return byMachine.isEmpty() ? null : byMachine.get(machine);
+    return byMachine.isEmpty() ? null : byMachine.get(machine); // Saves boxing the id.
   }
 
   private static Validity run(CommandCheck check, byte[] command) {

@@ -189,7 +189,7 @@ public final class Group {
             advance);
     this.transfers = new MasterTransfers(parts, post);
     this.watch = new ApplicationWatch(parts, transfers);
-    this.readOnly = new ReadOnlyGroup(parts, versions, heartbeats, watch);
+    this.readOnly = new ReadOnlyGroup(parts, versions, watch);
     replica.setDeliveries(new GroupDeliveries(options, services, checkpointing));
     OutcomeHandler outcomes = new OutcomeHandler(parts, results);
     this.groupLoop = new GroupLoop(parts, replica, outcomes);
@@ -199,11 +199,8 @@ public final class Group {
     this.rebuild =
         kept == null || checkpointing == null
             ? null
-            : new RebuildSteps(
-                context, services, life, groupLoop, outcomes, shutdown, kept, checkpointing);
-    this.effects =
-        new LifeEffects(
-            context, life, groupLoop, reads, outcomes, survey, parts::roles, rebuild, announce);
+            : new RebuildSteps(parts, groupLoop, outcomes, shutdown, kept, checkpointing);
+    this.effects = new LifeEffects(parts, groupLoop, outcomes, rebuild);
   }
 
   private Proposals createProposals(Wiring wiring) {
@@ -339,6 +336,10 @@ public final class Group {
     return groupLog.read(instance);
   }
 
+  ReplicaLog log() {
+    return groupLog;
+  }
+
   public LifeLoop life() {
     return life;
   }
@@ -404,11 +405,6 @@ public final class Group {
   /** The {@code chosenUpTo} that this replica would have at least after a crash. */
   public long storedUpTo() {
     return groupLog.storedUpTo();
-  }
-
-  /** Whether a member that is not master takes proposals. */
-  public boolean forwards() {
-    return context.options().forwardToMaster();
   }
 
   /** The state of the replica after its last step. */
@@ -488,12 +484,12 @@ public final class Group {
     return checkpointing;
   }
 
-  /** The machines that may be missing on other nodes. */
   /** Returns the checkpoints on disk; null if the node keeps its data in memory only. */
   public @Nullable GroupCheckpoints checkpoints() {
     return kept;
   }
 
+  /** The machines that may be missing on other nodes. */
   public NewMachines newMachines() {
     return newMachines;
   }

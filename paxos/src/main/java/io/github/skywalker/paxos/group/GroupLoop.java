@@ -17,7 +17,6 @@ import io.github.skywalker.paxos.protocol.core.Write;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.runtime.GroupContext;
-import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.FaultReport;
@@ -50,7 +49,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
   private static final AtomicIntegerFieldUpdater<GroupLoop> GRANTS_CHANGED =
       AtomicIntegerFieldUpdater.newUpdater(GroupLoop.class, "grantsChanged");
 
-  private final int node;
+  private final GroupContext context;
   private final GroupOptions options;
   private final NodeServices services;
   private final RunLoop loop;
@@ -118,10 +117,9 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
    * @param outcomeHandler receives the outcomes of each step
    */
   GroupLoop(ReplicaParts parts, Replica replica, OutcomeHandler outcomeHandler) {
-    GroupContext context = parts.context();
+    this.context = parts.context();
     this.status = parts.status();
     this.proposals = parts.proposals();
-    this.node = context.node();
     this.options = context.options();
     this.services = parts.services();
     this.loop = context.loop();
@@ -135,7 +133,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
     this.checkpoints = parts.checkpoints();
     this.announce = parts.announce();
     this.knownPeers = new KnownPeers(services.peers().events(), this);
-    this.trace = MessageTrace.ifEnabled(options.id(), node);
+    this.trace = MessageTrace.ifEnabled(options.id(), context.node());
     int loopIndex = services.resources().loops().indexOfGroup(options.id());
     this.sender =
         new GroupSender(
@@ -151,11 +149,6 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
   @Override
   public GroupView view() {
     return status.view();
-  }
-
-  /** See {@link ReplicaStatus#coveredUpTo}. Thread: any. */
-  long coveredUpTo() {
-    return status.coveredUpTo();
   }
 
   /* The start. */
@@ -196,11 +189,6 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
     groupLog.cover(instance);
   }
 
-  /** See {@link ReplicaLog#boundLoss}. */
-  void boundLoss(LostRecords losses, LogRecordCodec.@Nullable State stored) {
-    groupLog.boundLoss(losses, stored);
-  }
-
   /**
    * Makes the group read the chosen values after the damaged part of the log, as soon as it has
    * learned the lost ones.
@@ -208,14 +196,12 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
   void learnAgain(LostRecords losses) {
     lostValueReader =
         new LostValueReader(
-            options.id(),
+            context,
             losses,
             replica,
             groupLog,
-            loop,
             services.resources().loops().slowTasks(),
-            this::step,
-            services.labels());
+            this::step);
   }
 
   /** Makes the heartbeats tell when a replica that learns its values again votes. */
@@ -240,9 +226,9 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
     log.info(
         "Group {}: all chosen values that the log had lost are learned again, up to instance {}."
             + " The group votes on node {} again.",
-        services.labels().ofGroup(options.id()),
+        context.groupLabel(),
         replica.chosenUpTo(),
-        services.labels().ofNode(node));
+        context.nodeLabel());
     announce.run();
   }
 
@@ -401,7 +387,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
       MemoryAlarm.check(fault);
       log.error(
           "Group {}: the step for {} failed. The group halts on this node.",
-          services.labels().ofGroup(options.id()),
+          context.groupLabel(),
           event.getClass(),
           printable(fault));
       if (event instanceof Event.Drop) {

@@ -216,7 +216,7 @@ public final class GroupOpener {
     }
     opened.groupLoop().opened(fault);
     if (losses != null && fault == null && !returns && replica.damage() == null) {
-      opened.groupLoop().boundLoss(losses, state);
+      opened.log().boundLoss(losses, state);
     }
     return opened;
   }

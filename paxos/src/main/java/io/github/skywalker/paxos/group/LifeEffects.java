@@ -1,9 +1,7 @@
 package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.api.ProposeCallback;
-import io.github.skywalker.machine.Applier;
 import io.github.skywalker.paxos.protocol.core.Event;
-import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
 import io.github.skywalker.paxos.protocol.life.DisputeState;
 import io.github.skywalker.paxos.protocol.life.Evidence;
 import io.github.skywalker.paxos.protocol.life.LifeEffect;
@@ -14,7 +12,6 @@ import io.github.skywalker.proto.MachinesTold;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,16 +24,12 @@ final class LifeEffects implements LifeEffect.Handler {
 
   private static final Logger log = LoggerFactory.getLogger(LifeLoop.class);
 
+  private final ReplicaParts parts;
   private final GroupContext context;
-  private final int group;
   private final LifeLoop life;
   private final GroupLoop groupLoop;
-  private final Applier applier;
-  private final GroupReads reads;
   private final OutcomeHandler outcomes;
   private final ReplicaSurvey survey;
-  private final Supplier<MemberRoles> roles;
-  private final Runnable announce;
 
   /** Null if the node keeps its data in memory. Such a replica is never rebuilt. */
   private final @Nullable RebuildSteps steps;
@@ -44,33 +37,24 @@ final class LifeEffects implements LifeEffect.Handler {
   private boolean areReadsSuspended;
 
   LifeEffects(
-      GroupContext context,
-      LifeLoop life,
+      ReplicaParts parts,
       GroupLoop groupLoop,
-      GroupReads reads,
       OutcomeHandler outcomes,
-      ReplicaSurvey survey,
-      Supplier<MemberRoles> roles,
-      @Nullable RebuildSteps steps,
-      Runnable announce) {
-    this.context = context;
-    this.group = context.options().id();
-    this.life = life;
+      @Nullable RebuildSteps steps) {
+    this.parts = parts;
+    this.context = parts.context();
+    this.life = parts.life();
+    this.survey = parts.survey();
     this.groupLoop = groupLoop;
-    this.applier = outcomes.applier();
-    this.reads = reads;
     this.outcomes = outcomes;
-    this.survey = survey;
-    this.roles = roles;
     this.steps = steps;
-    this.announce = announce;
   }
 
   void carryOut(LifeEffect effect) {
     effect.to(this);
     if (effect instanceof LifeEffect.Changed && life.view().hasStarted()) {
       // Heartbeats tell the peers the condition of the state. Rule I1.
-      announce.run();
+      parts.announce().run();
     }
   }
 
@@ -78,24 +62,24 @@ final class LifeEffects implements LifeEffect.Handler {
   public void changed() {
     String stopReason = life.view().stopReason();
     if (stopReason != null) {
-      reads.suspend(stopReason);
+      parts.reads().suspend(stopReason);
     } else if (areReadsSuspended) {
-      reads.resume(groupLoop.view().chosenUpTo());
+      parts.reads().resume(groupLoop.view().chosenUpTo());
     }
     if (areReadsSuspended != (stopReason != null)) {
       areReadsSuspended = stopReason != null;
-      announce.run();
+      parts.announce().run();
     }
   }
 
   @Override
   public void stopMachines() {
-    applier.stop();
+    parts.applier().stop();
   }
 
   @Override
   public void useSkips(LifeEffect.UseSkips effect) {
-    applier.skip(effect.skips());
+    parts.applier().skip(effect.skips());
   }
 
   /* Reports. */
@@ -118,7 +102,7 @@ final class LifeEffects implements LifeEffect.Handler {
         fault.cause(),
         fault.detail(),
         advice);
-    context.observer().repairing(group, fault.cause(), fault.detail());
+    context.observer().repairing(parts.id(), fault.cause(), fault.detail());
   }
 
   @Override
@@ -195,7 +179,7 @@ final class LifeEffects implements LifeEffect.Handler {
     if (known.isOverruled() && !known.isOpen() && life.view().isRevocable()) {
       Map<Integer, MachinesTold> all = new HashMap<>(others);
       all.put(context.node(), survey.describe().build());
-      if (new LogReach(roles.get(), all).excludesNamedState(known)) {
+      if (new LogReach(parts.roles(), all).excludesNamedState(known)) {
         life.post(new LifeEvent.DisputeLearned(known.decision(), Evidence.UNKNOWN));
       }
     }

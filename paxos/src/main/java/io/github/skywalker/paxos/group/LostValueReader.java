@@ -3,8 +3,7 @@ package io.github.skywalker.paxos.group;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Replica;
-import io.github.skywalker.util.Labels;
-import io.github.skywalker.util.RunLoop;
+import io.github.skywalker.paxos.runtime.GroupContext;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,11 +26,9 @@ final class LostValueReader {
   /** The size at which a piece ends. */
   private static final long MAX_PIECE_BYTES = 1 << 20;
 
-  private final int group;
-  private final Labels labels;
+  private final GroupContext context;
   private final Replica replica;
   private final ReplicaLog groupLog;
-  private final RunLoop loop;
   private final Executor background;
   private final Consumer<Event> step;
 
@@ -51,20 +48,16 @@ final class LostValueReader {
    * @param step steps the replica with an event
    */
   LostValueReader(
-      int group,
+      GroupContext context,
       LostRecords losses,
       Replica replica,
       ReplicaLog groupLog,
-      RunLoop loop,
       Executor background,
-      Consumer<Event> step,
-      Labels labels) {
-    this.group = group;
-    this.labels = labels;
+      Consumer<Event> step) {
+    this.context = context;
     this.losses = losses;
     this.replica = replica;
     this.groupLog = groupLog;
-    this.loop = loop;
     this.background = background;
     this.step = step;
   }
@@ -85,7 +78,7 @@ final class LostValueReader {
             try {
               read(first, upTo, values);
             } finally {
-              loop.execute(() -> found(first, values));
+              context.loop().execute(() -> found(first, values));
             }
           });
     }
@@ -116,7 +109,7 @@ final class LostValueReader {
       losses.addDoubtful(instance);
       log.error(
           "Group {}: instance {} cannot be read from the log. It is learned from other nodes.",
-          labels.ofGroup(group),
+          context.groupLabel(),
           instance,
           unreadable);
     }

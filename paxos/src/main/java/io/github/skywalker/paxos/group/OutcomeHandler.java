@@ -98,11 +98,6 @@ final class OutcomeHandler implements Outcome.Handler {
     this.isMember = options.membership().stream().anyMatch(founding -> founding.contains(node));
   }
 
-  /** The applier that calls the machines of the group. */
-  Applier applier() {
-    return applier;
-  }
-
   /**
    * Sets whether machines that already hold the instance of a checkpoint need not load it. That
    * applies only to the own checkpoint at a start, and not if the node crashed while they were

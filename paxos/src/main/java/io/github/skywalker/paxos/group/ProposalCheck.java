@@ -229,11 +229,6 @@ public final class ProposalCheck {
             || (isShort(waiting) && facts.unappliedBytes() < options.maxUnappliedBytes() / 2));
   }
 
-  /** Creates the checks for the commands of accepted proposals. */
-  CommandChecks newCommandChecks() {
-    return CommandChecks.of(options.machines());
-  }
-
   /** See {@link Quota#line}. */
   RoomLine line() {
     return pending.line();

@@ -119,7 +119,7 @@ public final class Proposals {
     this.options = options;
     this.labels = labels;
     this.check = check;
-    this.commands = check.newCommandChecks();
+    this.commands = CommandChecks.of(options.machines());
     this.clock = clock;
     this.executor = callbacks;
     this.callbacks = new Callbacks(callbacks, clock);
@@ -281,16 +281,7 @@ public final class Proposals {
   private void addEnds(long[] sessions, Consumer<Event.Proposal> to) {
     for (int i = 0; i < sessions.length && check.acceptBuiltIn() == null; i++) {
       byte[] payload = SessionStep.end(sessions[i]).payload(0);
-      ProposeCallback unheard = ofLibrary(result -> {});
-      to.accept(
-          proposal(
-              Entry.SESSION,
-              payload,
-              EntryChecks.NONE,
-              0,
-              ProposeOptions.DEFAULT,
-              unheard,
-              clock.nanos()));
+      to.accept(builtIn(Entry.SESSION, payload, ofLibrary(result -> {}), clock.nanos()));
     }
   }
 
@@ -314,8 +305,7 @@ public final class Proposals {
     long now = clock.nanos();
     ProposeOptions how = ProposeOptions.DEFAULT.withMachine(options.machines().get(0).machineId());
     if (accept(0, how, callback, now)) {
-      enqueue(
-          Entry.TIME_RESET, Timestamp.encode(timestamp), EntryChecks.NONE, 0, how, callback, now);
+      enqueueBuiltIn(Entry.TIME_RESET, Timestamp.encode(timestamp), callback, now);
     }
   }
 
@@ -323,14 +313,7 @@ public final class Proposals {
   public void raiseVersions(VersionRaise raise, ProposeCallback callback) {
     long now = clock.nanos();
     if (isAccepted(check.acceptBuiltIn(), callback, now)) {
-      enqueue(
-          Entry.RAISE_VERSIONS,
-          raise.encode(),
-          EntryChecks.NONE,
-          0,
-          ProposeOptions.DEFAULT,
-          callback,
-          now);
+      enqueueBuiltIn(Entry.RAISE_VERSIONS, raise.encode(), callback, now);
     }
   }
 
@@ -377,14 +360,7 @@ public final class Proposals {
   void skip(Skip skip, ProposeCallback callback) {
     ProposeResult refused = check.takePlace(0);
     if (refused == null) {
-      enqueue(
-          Entry.SKIP,
-          skip.encode(),
-          EntryChecks.NONE,
-          0,
-          ProposeOptions.DEFAULT,
-          callback,
-          clock.nanos());
+      enqueueBuiltIn(Entry.SKIP, skip.encode(), callback, clock.nanos());
     } else {
       callback.done(refused);
     }
@@ -425,6 +401,16 @@ public final class Proposals {
       long now) {
     queue.add(proposal(machine, value, checks, acceptedBytes, how, callback, now));
     queued();
+  }
+
+  private void enqueueBuiltIn(int machine, byte[] payload, ProposeCallback callback, long now) {
+    queue.add(builtIn(machine, payload, callback, now));
+    queued();
+  }
+
+  /** Returns the proposal of an entry that has no command of a user. */
+  private Event.Proposal builtIn(int machine, byte[] payload, ProposeCallback callback, long now) {
+    return proposal(machine, payload, EntryChecks.NONE, 0, ProposeOptions.DEFAULT, callback, now);
   }
 
   private Event.Proposal proposal(

@@ -28,7 +28,6 @@ public final class ReadOnlyGroup implements GroupMembers {
   private final ReplicaParts parts;
   private final ReplicaStatus status;
   private final GroupVersions versions;
-  private final HeartbeatState heartbeats;
   private final ApplicationWatch watch;
 
   private final GroupOptions options;
@@ -39,16 +38,12 @@ public final class ReadOnlyGroup implements GroupMembers {
   private final long openedAt;
   private final long deletedAtOpening;
 
-  ReadOnlyGroup(
-      ReplicaParts parts,
-      GroupVersions versions,
-      HeartbeatState heartbeats,
-      ApplicationWatch watch) {
+  ReadOnlyGroup(ReplicaParts parts, GroupVersions versions, ApplicationWatch watch) {
+
     GroupContext context = parts.context();
     this.parts = parts;
     this.status = parts.status();
     this.versions = versions;
-    this.heartbeats = heartbeats;
     this.watch = watch;
 
     this.options = context.options();
@@ -153,11 +148,6 @@ public final class ReadOnlyGroup implements GroupMembers {
   /** Whether a machine object that is not declared for that also serves another group. */
   public boolean sharesMachine() {
     return parts.applier().machines().source().isShared();
-  }
-
-  /** See {@link HeartbeatState#isStranger}. */
-  public boolean isStranger(int peer) {
-    return heartbeats.isStranger(peer);
   }
 
   public long appliedUpTo() {

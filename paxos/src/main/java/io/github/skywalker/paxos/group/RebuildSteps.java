@@ -26,6 +26,7 @@ import io.github.skywalker.storage.checkpoint.UnreadableCheckpoints;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.MemoryAlarm;
+import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +52,7 @@ final class RebuildSteps {
   private final int group;
   private final NodeServices services;
   private final LifeLoop life;
+  private final ReplicaStatus status;
   private final GroupLoop groupLoop;
   private final OutcomeHandler outcomes;
   private final Applier applier;
@@ -59,28 +61,25 @@ final class RebuildSteps {
   private final CheckpointScheduler checkpoints;
   private final CheckpointLoader loader;
 
-  /** The loop for calls of machines that may block. */
-
   /** The options with the newest machines and listeners. Thread: any. */
   private volatile GroupOptions options;
 
   RebuildSteps(
-      GroupContext context,
-      NodeServices services,
-      LifeLoop life,
+      ReplicaParts parts,
       GroupLoop groupLoop,
       OutcomeHandler outcomes,
       GroupShutdown shutdown,
       GroupCheckpoints kept,
       GroupCheckpointing checkpointing) {
-    this.context = context;
+    this.context = parts.context();
     this.options = context.options();
     this.group = options.id();
-    this.services = services;
-    this.life = life;
+    this.services = parts.services();
+    this.life = parts.life();
+    this.status = parts.status();
     this.groupLoop = groupLoop;
     this.outcomes = outcomes;
-    this.applier = outcomes.applier();
+    this.applier = parts.applier();
     this.shutdown = shutdown;
     this.kept = kept;
     this.checkpoints = checkpointing.checkpoints();
@@ -137,15 +136,10 @@ final class RebuildSteps {
                     context.groupLabel(),
                     failed.toString());
                 if (!now.hasEnded()) {
-                  context
-                      .loop()
-                      .execute(
-                          () ->
-                              context
-                                  .loop()
-                                  .at(
-                                      context.clock().nanos() + STORE_PAUSE_NANOS,
-                                      this::storeDispute));
+                  RunLoop loop = context.loop();
+                  loop.execute(
+                      () ->
+                          loop.at(context.clock().nanos() + STORE_PAUSE_NANOS, this::storeDispute));
                 }
               }
             });
@@ -303,8 +297,7 @@ final class RebuildSteps {
 
   /** Thread: any. */
   private long logBeginsAfter() {
-    return Math.max(
-        groupLoop.coveredUpTo(), services.resources().storage().log().cleanedUpTo(group));
+    return Math.max(status.coveredUpTo(), services.resources().storage().log().cleanedUpTo(group));
   }
 
   private void restart(

@@ -246,7 +246,7 @@ final class CatalogCalls implements Catalog {
                   "Node %s is not a member of a static group %s",
                   view.selfLabel(), view.labels().ofGroup(id))));
     }
-    if (!group.options().useMaster() || !group.forwards()) {
+    if (!group.options().useMaster() || !group.options().forwardToMaster()) {
       return CompletableFuture.failedFuture(
           new NodeException(
               Status.CONFLICT,

@@ -19,6 +19,7 @@ import io.github.skywalker.paxos.node.peers.PeerDirectory;
 import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.FastFailover;
+import io.github.skywalker.paxos.protocol.heartbeats.FullDisks;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.protocol.heartbeats.Hosting;
@@ -272,30 +273,23 @@ final class HeartbeatLoop {
   }
 
   private void send(int node, Heartbeats.Heartbeat beat) {
-    Envelope encoded =
-        HeartbeatCodec.write(beat, log.syncedBatch(), peers.steadyClock.jumpMillis());
-    if (grants.isWitness(node)) {
-      encoded = HeartbeatCodec.withStored(encoded, beat);
-    }
-    encoded =
-        HeartbeatCodec.withSpace(
-            encoded, peers.fullDisks.spaceOf(self), peers.fullDisks.contentsOf(self));
+    FullDisks.Space space = peers.fullDisks.spaceOf(self);
     FullTargets full = peers.shortages.fullTargets(self);
-    if (!full.isEmpty()) {
-      encoded = HeartbeatCodec.withFullTargets(encoded, full);
-    }
-    if (cannotOpen.getAsBoolean()) {
-      encoded = HeartbeatCodec.withCannotOpen(encoded);
-    }
-    if (stopped) {
-      encoded = HeartbeatCodec.asLast(encoded);
-    }
-    if (!fetched.bytes().isEmpty() || !fetched.loading().isEmpty()) {
-      encoded = HeartbeatCodec.withFetched(encoded, fetched.bytes(), fetched.loading());
-    }
-    if (!tieBreaker.withdrawalsOf(node).isEmpty()) {
-      encoded = HeartbeatCodec.withWithdrawals(encoded, tieBreaker.withdrawalsOf(node));
-    }
+    Heartbeat.Builder out =
+        HeartbeatCodec.write(beat, grants.isWitness(node))
+            .setSyncedBatch(log.syncedBatch())
+            .setClockJumpMillis(peers.steadyClock.jumpMillis())
+            .setDiskFull(space == FullDisks.Space.FULL)
+            .setDiskTight(space == FullDisks.Space.TIGHT)
+            .setDiskContents(peers.fullDisks.contentsOf(self))
+            .setAllTargetsFull(full.isAll())
+            .addAllFullTargets(full.checksums())
+            .setCannotOpen(cannotOpen.getAsBoolean())
+            .setIsLast(stopped)
+            .putAllFetchedBytes(fetched.bytes())
+            .addAllLoading(fetched.loading())
+            .addAllWithdrawFrom(tieBreaker.withdrawalsOf(node));
+    Envelope encoded = Envelope.newBuilder().setHeartbeat(out).build();
     // The peers hear which nodes this one has refused. Rule S1.
     network.sendFirst(node, peers.admission.addRefusals(encoded));
   }
@@ -468,11 +462,7 @@ final class HeartbeatLoop {
     boolean isNew = !grants.hears(from, fromBoot, clock.nanos());
     // Before the grant, which the health check reads first.
     List<HostedReplica> named = peerGroups.heard(from, fromBoot, heartbeat, isNew, clock.nanos());
-    peerGroups.setCannotOpen(from, fromBoot, encoded.getCannotOpen());
-    if (encoded.getIsLast()) {
-      peerGroups.setClosed(from, fromBoot);
-    }
-    peerGroups.setFetched(from, fromBoot, encoded.getFetchedBytesMap(), encoded.getLoadingList());
+    peerGroups.heardOfNode(from, fromBoot, encoded);
     Heartbeats.Grant grant = heartbeats.answer(from, fromBoot, heartbeat, clock.nanos());
     if (grant == null) {
       return;

@@ -186,7 +186,7 @@ public final class ManagedRegistry implements HostedGroups {
                     peers.bootOf(node),
                     hosted.chosenUpTo(),
                     hosted.participation(),
-                    hosted.fastFailover()));
+                    hosted.state().fastFailover()));
       }
     }
   }

@@ -9,6 +9,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.GroupImage;
+import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.paxos.group.copy.SavedGroup;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
@@ -36,7 +37,8 @@ final class BadBackupTest {
   private static final Member MEMBER = new Member(1, "127.0.0.1", 7001);
   private static final Membership FOUNDING = Membership.founding(List.of(MEMBER));
   private static final GroupImage IMAGE =
-      new GroupImage(5, FOUNDING, FOUNDING, null, Ballot.ZERO, new TreeMap<>());
+      new GroupImage(
+          5, FOUNDING, FOUNDING, null, Ballot.ZERO, new TreeMap<>(), 0, MachineVersions.NONE);
 
   @TempDir Path directory;
   private Path backup;

@@ -69,7 +69,7 @@ class GroupSenderTest {
   @Test
   void theNextAcceptReplacesAnAnnouncement() {
     choose(0);
-    sender.send(toAll(new Message.Accept(BALLOT, 2, Value.NOOP, 1)));
+    sender.send(toAll(new Message.Accept(BALLOT, 2, Value.NOOP, 1, 0)));
     timers.remove().run();
     assertEquals(List.of("ACCEPT 2", "ACCEPT 3"), sent);
   }
@@ -122,14 +122,14 @@ class GroupSenderTest {
   @Test
   void anAcceptToOnlyOneMemberReplacesNothing() {
     choose(0);
-    sender.send(List.of(new Ready.Send(2, new Message.Accept(BALLOT, 1, Value.NOOP, 1))));
+    sender.send(List.of(new Ready.Send(2, new Message.Accept(BALLOT, 1, Value.NOOP, 1, 0))));
     assertEquals(List.of("CHOSEN 2", "CHOSEN 3", "ACCEPT 2"), sent);
   }
 
   @Test
   void anAcceptOfAnotherBallotReplacesNothing() {
     choose(0);
-    sender.send(toAll(new Message.Accept(new Ballot(0, 2, 1, 1), 2, Value.NOOP, 1)));
+    sender.send(toAll(new Message.Accept(new Ballot(0, 2, 1, 1), 2, Value.NOOP, 1, 0)));
     assertEquals(List.of("CHOSEN 2", "CHOSEN 3", "ACCEPT 2", "ACCEPT 3"), sent);
   }
 

@@ -20,7 +20,6 @@ import io.github.skywalker.paxos.group.checkpoint.NewMachines;
 import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.core.ElectionLimit;
 import io.github.skywalker.paxos.protocol.core.Replica;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.Quota;
 import io.github.skywalker.util.RequestBounds;
@@ -54,7 +53,7 @@ final class ProposalCheckTest {
                 Plain.options(1, 1, true, 8, 10_000, 100, 0, 1_000, () -> 0, 1),
                 Ballot.ZERO,
                 ALONE,
-                new Grants(1, 1, Long.MIN_VALUE),
+                Plain.grants(1, 1, Long.MIN_VALUE),
                 Plain.wallClocks(),
                 Plain.shortages(),
                 new ElectionLimit(1),

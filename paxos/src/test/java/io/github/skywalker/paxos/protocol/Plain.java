@@ -4,6 +4,7 @@ import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.EntryChecks;
 import io.github.skywalker.paxos.protocol.core.Event.Proposal;
 import io.github.skywalker.paxos.protocol.core.Replica.Options;
+import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats.GroupProgress;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats.Heartbeat;
 import io.github.skywalker.paxos.protocol.heartbeats.Hosting;
@@ -118,6 +119,11 @@ public final class Plain {
         0,
         false,
         boot);
+  }
+
+  /** Returns the grants of a node that is never suspended. */
+  public static Grants grants(int self, int boot, long waitUntil) {
+    return new Grants(self, boot, waitUntil, now -> Long.MIN_VALUE / 2);
   }
 
   /** Returns the object of a node that knows of no shortage. */

@@ -4,6 +4,7 @@ import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
 import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.paxos.protocol.Plain;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;
 import org.openjdk.jcstress.annotations.JCStressTest;
@@ -37,7 +38,7 @@ public class GrantsStress {
   @Outcome(expect = FORBIDDEN, desc = "the promise has passed, and the grant counts")
   @State
   public static class GiveAndPass {
-    private final Grants grants = new Grants(1, 3, Long.MIN_VALUE);
+    private final Grants grants = Plain.grants(1, 3, Long.MIN_VALUE);
 
     @Actor
     public void heartbeat(JJ_Result result) {
@@ -56,7 +57,7 @@ public class GrantsStress {
   @Outcome(expect = FORBIDDEN)
   @State
   public static class PassTwice {
-    private final Grants grants = new Grants(1, 3, Long.MIN_VALUE);
+    private final Grants grants = Plain.grants(1, 3, Long.MIN_VALUE);
 
     @Actor
     public void oneGroup(JJJ_Result result) {
@@ -91,7 +92,7 @@ public class GrantsStress {
   @Outcome(expect = FORBIDDEN)
   @State
   public static class ConfirmGiveAndPass {
-    private final Grants grants = new Grants(1, 3, Long.MIN_VALUE);
+    private final Grants grants = Plain.grants(1, 3, Long.MIN_VALUE);
 
     @Actor
     public void confirmed(JJJ_Result result) {
@@ -117,7 +118,7 @@ public class GrantsStress {
   @Outcome(expect = FORBIDDEN)
   @State
   public static class HoldAndCount {
-    private final Grants grants = new Grants(1, 3, Long.MIN_VALUE);
+    private final Grants grants = Plain.grants(1, 3, Long.MIN_VALUE);
     private final GrantStamp older = new GrantStamp(7, 0);
     private final GrantStamp newer = new GrantStamp(7, 1);
 

@@ -121,7 +121,7 @@ public record FactReader(
     }
     long now = clock.nanos();
     HostedReplica hosted = peers.find(node, group);
-    StateCondition condition = hosted == null ? StateCondition.UNKNOWN : hosted.condition();
+    StateCondition condition = hosted == null ? StateCondition.UNKNOWN : hosted.state().condition();
     return new ReplicaFacts(
         node,
         contactOf(node, witnesses),
@@ -129,8 +129,8 @@ public record FactReader(
         presenceOf(node, group, hosted, own),
         isWitness.test(node) ? StateCondition.NONE : condition,
         hosted != null && !hosted.machinesStopped(),
-        hosted != null && hosted.hosting() == Hosting.LEADING,
-        hosted == null ? VersionReport.NONE : hosted.versions(),
+        hosted != null && hosted.state().hosting() == Hosting.LEADING,
+        hosted == null ? VersionReport.NONE : hosted.state().versions(),
         new Progress(
             hosted == null ? 0 : hosted.chosenUpTo(),
             hosted == null ? 0 : hosted.storedUpTo(),

@@ -1,10 +1,7 @@
 package io.github.skywalker.paxos.controllers.health;
 
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats.GroupProgress;
-import io.github.skywalker.paxos.protocol.heartbeats.Hosting;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
-import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
-import io.github.skywalker.paxos.protocol.heartbeats.VersionReport;
 
 /**
  * One group on a peer, as its heartbeats have reported it. The numbers change in place.
@@ -111,23 +108,7 @@ public final class HostedReplica {
     return state.participation();
   }
 
-  public Hosting hosting() {
-    return state.hosting();
-  }
-
-  public boolean fastFailover() {
-    return state.fastFailover();
-  }
-
-  public VersionReport versions() {
-    return state.versions();
-  }
-
   public boolean machinesStopped() {
     return state.machinesStopped();
-  }
-
-  public StateCondition condition() {
-    return state.condition();
   }
 }

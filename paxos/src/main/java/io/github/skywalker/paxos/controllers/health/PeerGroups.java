@@ -4,6 +4,7 @@ import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.protocol.heartbeats.Hosting;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
 import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
+import io.github.skywalker.proto.Heartbeat;
 import io.github.skywalker.util.NodeIds;
 import java.util.ArrayList;
 import java.util.List;
@@ -204,19 +205,16 @@ public final class PeerGroups {
     return peer != null && peer.isCurrent && !peer.mayBeOld;
   }
 
-  /** Notes whether a peer has failed to open some of its managed groups. */
-  public void setCannotOpen(int node, int boot, boolean cannotOpen) {
+  /** Takes the fields of a heartbeat that describe the peer's start, close and transfers. */
+  public void heardOfNode(int node, int boot, Heartbeat heartbeat) {
     Peer peer = peers.get(node);
     if (peer != null && peer.boot == boot) {
-      peer.cannotOpen = cannotOpen;
-    }
-  }
-
-  /** Notes that a peer has sent the last heartbeat of an orderly close. */
-  public void setClosed(int node, int boot) {
-    Peer peer = peers.get(node);
-    if (peer != null && peer.boot == boot) {
-      peer.hasClosed = true;
+      peer.cannotOpen = heartbeat.getCannotOpen();
+      if (heartbeat.getIsLast()) {
+        peer.hasClosed = true;
+      }
+      peer.fetched = heartbeat.getFetchedBytesMap();
+      peer.loading = heartbeat.getLoadingList();
     }
   }
 
@@ -224,15 +222,6 @@ public final class PeerGroups {
   public boolean hasClosed(int node) {
     Peer peer = peers.get(node);
     return peer != null && peer.hasClosed;
-  }
-
-  /** Notes the bytes that a peer has fetched of checkpoints, by group, and its loads. */
-  public void setFetched(int node, int boot, Map<Integer, Long> bytes, List<Integer> loading) {
-    Peer peer = peers.get(node);
-    if (peer != null && peer.boot == boot) {
-      peer.fetched = bytes;
-      peer.loading = loading;
-    }
   }
 
   /** Whether a peer reports that it verifies or loads a received checkpoint of a group. */

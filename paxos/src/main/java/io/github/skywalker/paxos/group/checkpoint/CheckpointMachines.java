@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  *
  * <p>The names of the files in a checkpoint show which machines it contains. For a machine without
  * files or without values, there is an empty file beside the directories of the machines: a
- * <em>mark</em>. Version 0.1.0 ignores marks and writes none. In a checkpoint that this node has
+ * <em>mark</em>. Checkpoints of version 0.1.0 have no marks. In a checkpoint that this node has
  * written with 0.1.0, a machine without files has an empty directory.
  *
  * <p>All sets are sorted, so that simulations can be repeated.

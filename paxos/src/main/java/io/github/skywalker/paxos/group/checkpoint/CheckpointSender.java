@@ -13,6 +13,7 @@ import io.github.skywalker.proto.Piece;
 import io.github.skywalker.proto.PieceWanted;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.storage.checkpoint.ImmutableFileScan.Damage;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.util.Checksum;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -64,19 +66,28 @@ public final class CheckpointSender {
   /** The result of the last {@link #offerWithLog}; null if there was none. */
   private @Nullable Sent withLog;
 
-  CheckpointSender(
+  /**
+   * Creates the sender of one group.
+   *
+   * @param repair gets the damage that is found in a file while it is sent
+   * @param mayOffer whether other replicas may get the state of the machines now
+   * @param decision returns the last decision of an operator, which each offer carries
+   * @param isWitness whether this replica has no machines
+   * @param needsNoMachines whether the replica on another node has none
+   */
+  public CheckpointSender(
       GroupCheckpoints checkpoints,
       CheckpointPins inUse,
       Network network,
       int maxPieceBytes,
-      SentFileCheck check,
+      Consumer<Damage> repair,
       IntPredicate mayOffer,
       Supplier<DisputeRecord.Decided> decision,
       boolean isWitness,
       IntPredicate needsNoMachines) {
     this.isWitness = isWitness;
     this.needsNoMachines = needsNoMachines;
-    this.check = check;
+    this.check = new SentFileCheck(checkpoints, repair);
     this.mayOffer = mayOffer;
     this.decision = decision;
     this.checkpoints = checkpoints;

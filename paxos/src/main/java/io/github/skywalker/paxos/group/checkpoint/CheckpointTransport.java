@@ -5,17 +5,12 @@ import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.protocol.space.VolumePlan;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.World;
-import io.github.skywalker.proto.DisputeRecord;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
-import io.github.skywalker.storage.checkpoint.ImmutableFileScan.Damage;
 import io.github.skywalker.storage.checkpoint.StagedCheckpoint;
 import java.io.IOException;
 import java.util.Objects;
-import java.util.function.Consumer;
-import java.util.function.IntPredicate;
-import java.util.function.Supplier;
 
-/** Makes the senders and the fetchers of checkpoints for the groups of one node. */
+/** Makes the fetchers of checkpoints for the groups of one node. */
 public final class CheckpointTransport {
 
   /** A piece that has not arrived is asked for again after this many retry periods. */
@@ -34,34 +29,6 @@ public final class CheckpointTransport {
     this.loops = loops;
     this.network = network;
     this.budget = new PieceBudget(options.catchUpPieceBytes(), options.maxOutgoingBytes() / 2);
-  }
-
-  /**
-   * Makes the part of a group that sends its checkpoints to other nodes.
-   *
-   * @param mayOffer whether other replicas may get the state of the machines now
-   * @param decision returns the last decision of an operator, which each offer carries
-   * @param isWitness whether this replica has no machines
-   * @param needsNoMachines whether the replica on another node has none
-   */
-  public CheckpointSender sender(
-      GroupCheckpoints kept,
-      CheckpointPins inUse,
-      Consumer<Damage> repair,
-      IntPredicate mayOffer,
-      Supplier<DisputeRecord.Decided> decision,
-      boolean isWitness,
-      IntPredicate needsNoMachines) {
-    return new CheckpointSender(
-        kept,
-        inUse,
-        network,
-        options.maxFrameBytes() / 2,
-        new SentFileCheck(kept, repair),
-        mayOffer,
-        decision,
-        isWitness,
-        needsNoMachines);
   }
 
   /**

@@ -4,6 +4,7 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.GroupImage;
+import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
@@ -81,7 +82,9 @@ public final class CheckpointWithLog {
 
   /** Returns the image for {@link #fromStart}. */
   public static byte[] firstImage(Membership founding) {
-    return new GroupImage(1, founding, founding, null, Ballot.ZERO, new TreeMap<>()).encode();
+    return new GroupImage(
+            1, founding, founding, null, Ballot.ZERO, new TreeMap<>(), 0, MachineVersions.NONE)
+        .encode();
   }
 
   /** Returns the manifest for all values of a group up to an instance. */

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /**
  * An empty file in a checkpoint, whose name has the checksum of the last value that the checkpoint
  * covers. A node that starts from the checkpoint compares that value with other nodes: Rule V1.
- * Versions up to 0.2.0 ignore the file and write none.
+ * Checkpoints of versions up to 0.2.0 lack the file.
  */
 public final class LastValueMark {
 

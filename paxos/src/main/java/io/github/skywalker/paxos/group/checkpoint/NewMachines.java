@@ -160,7 +160,7 @@ public final class NewMachines {
   public synchronized Set<Integer> loaded(CheckpointMachines checkpoint) {
     Set<Integer> contained = new TreeSet<>(checkpoint.contained());
     own.stream().filter(checkpoint::contains).forEach(contained::add);
-    // A checkpoint from a node with version 0.1.0 does not tell the machines without files. Those
+    // A checkpoint that version 0.1.0 has written does not tell the machines without files. Those
     // that have executed values here must load their empty state.
     contained.addAll(without(own, unused));
     Set<Integer> used = without(contained, checkpoint.unused());

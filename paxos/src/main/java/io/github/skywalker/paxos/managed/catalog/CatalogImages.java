@@ -5,6 +5,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState;
+import io.github.skywalker.machine.CheckpointSource;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.OfflineExecution;
@@ -214,9 +215,10 @@ public final class CatalogImages {
     OfflineExecution execution =
         new OfflineExecution(
             Catalog.GROUP,
-            machine,
+            List.of(machine),
             state,
-            copy.getRequests().isEmpty() ? null : copy.getRequests().toByteArray());
+            CheckpointSource.withoutMachines(
+                true, copy.getRequests().isEmpty() ? null : copy.getRequests().toByteArray()));
     for (Value value : values) {
       execution.execute(value);
     }

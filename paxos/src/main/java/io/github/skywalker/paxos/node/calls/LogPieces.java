@@ -13,7 +13,6 @@ import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.LogPiece;
-import io.github.skywalker.storage.node.NodeDirectory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -31,26 +30,21 @@ final class LogPieces {
   private static final int VALUE_OVERHEAD_BYTES = 8;
 
   private final Loops loops;
-  private final NodeDirectory directory;
   private final int maxPieceBytes;
 
   LogPieces(NodeResources resources) {
     this.loops = resources.loops();
-    this.directory = resources.storage().directory();
     this.maxPieceBytes = resources.options().maxFrameBytes() / 2;
   }
 
   CompletableFuture<byte[]> read(Group group, long checkpoint, long after, int length) {
     GroupCheckpointing checkpointing = group.checkpointing();
-    if (checkpointing == null
-        || group.isWitness()
-        || directory.finalizedFormat() < 5
-        || after < 0) {
+    if (checkpointing == null || group.isWitness() || after < 0) {
       return CompletableFuture.failedFuture(
           new NodeException(
               Status.INVALID_NODE,
-              "a backup reads logs only from full replicas on disk, in format 5, and from an offset"
-                  + " of at least 0"));
+              "a backup reads logs only from full replicas on disk, and from an offset of at least"
+                  + " 0"));
     }
     if (group.id() != Catalog.GROUP) {
       checkpointing

@@ -307,7 +307,7 @@ final class Acceptor {
         continue;
       }
       if (!reports.isEmpty() && bytes + slot.value.bytes().length > MAX_PART_BYTES) {
-        parts.add(new Promise(ballot, first, from, instance, reports, stamp));
+        parts.add(new Promise(ballot, first, from, instance, reports, stamp, 0));
         reports = new ArrayList<>();
         bytes = 0;
         from = instance;
@@ -315,7 +315,7 @@ final class Acceptor {
       reports.add(new Report(instance, slot.accepted, slot.value));
       bytes += slot.value.bytes().length;
     }
-    parts.add(new Promise(ballot, first, from, 0, reports, stamp));
+    parts.add(new Promise(ballot, first, from, 0, reports, stamp, 0));
     return parts;
   }
 

@@ -78,12 +78,6 @@ public sealed interface Message {
       long waitNanos)
       implements Urgent {
 
-    /** A promise that delays no lease. */
-    public Promise(
-        Ballot ballot, long first, long from, long next, List<Report> reports, GrantStamp stamp) {
-      this(ballot, first, from, next, reports, stamp, 0);
-    }
-
     Promise withWait(long nanos) {
       return new Promise(ballot, first, from, next, reports, stamp, nanos);
     }
@@ -153,11 +147,6 @@ public sealed interface Message {
    */
   record Accept(Ballot ballot, long instance, Value value, long upTo, long learners)
       implements Message {
-
-    /** Asks for votes that go only to the proposer. */
-    public Accept(Ballot ballot, long instance, Value value, long upTo) {
-      this(ballot, instance, value, upTo, 0);
-    }
 
     @Override
     public void to(Handler handler, int from) {

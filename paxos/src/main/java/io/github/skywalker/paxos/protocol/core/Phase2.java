@@ -386,7 +386,7 @@ final class Phase2 {
     long last = window.counted();
     Instances.Slot slot = last < first ? null : instances.get(last);
     if (slot != null && slot.value.bytes().length <= MAX_LAST_VALUE_BYTES) {
-      out.send(node, new Accept(ballot, last, slot.value, last));
+      out.send(node, new Accept(ballot, last, slot.value, last, 0));
     } else {
       requireValue();
     }
@@ -401,7 +401,7 @@ final class Phase2 {
   private void resend(int node, long maxBytes) {
     if (voters.contains(node)) {
       for (Window.Open open : window.missing(node, MAX_RESENT, maxBytes)) {
-        out.send(node, new Accept(ballot, open.instance, open.value, window.counted()));
+        out.send(node, new Accept(ballot, open.instance, open.value, window.counted(), 0));
       }
     }
   }

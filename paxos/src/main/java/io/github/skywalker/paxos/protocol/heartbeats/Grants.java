@@ -99,14 +99,6 @@ public final class Grants {
    * @param boot the node's boot count
    * @param waitUntil the end of the waiting time after a restart, {@code Long.MIN_VALUE} for none:
    *     Rule L6
-   */
-  public Grants(int self, int boot, long waitUntil) {
-    this(self, boot, waitUntil, now -> Long.MIN_VALUE / 2);
-  }
-
-  /**
-   * Starts without grants on a machine that may be suspended.
-   *
    * @param awakeSince given the present time, returns the time since which the machine has run
    *     without a suspension
    */

@@ -48,11 +48,6 @@ public record MemberRoles(List<Integer> full, List<Integer> witnesses) {
     return full.stream().filter(member -> member != node).toList();
   }
 
-  /** Returns the roles of a membership that has only the full members. */
-  public MemberRoles withoutWitnesses() {
-    return new MemberRoles(full, List.of());
-  }
-
   public int size() {
     return full.size() + witnesses.size();
   }

@@ -23,11 +23,6 @@ import java.util.stream.Stream;
 public record GroupFacts(
     List<ReplicaFacts> members, List<ReplicaFacts> others, List<Integer> keepers) {
 
-  /** Creates the facts of a group without a decision. */
-  public GroupFacts(List<ReplicaFacts> members, List<ReplicaFacts> others) {
-    this(members, others, List.of());
-  }
-
   /** Returns the replica on a node, which must be among the members or the others. */
   public ReplicaFacts on(int node) {
     return Stream.concat(members.stream(), others.stream())

@@ -14,13 +14,13 @@ import io.github.skywalker.paxos.protocol.heartbeats.VersionReport;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec.MalformedMessageException;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.GroupMark;
+import io.github.skywalker.proto.Heartbeat;
 import io.github.skywalker.proto.MachineVersionMark;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -36,18 +36,16 @@ public final class HeartbeatCodec {
   private HeartbeatCodec() {}
 
   /**
-   * Encodes a heartbeat.
+   * Encodes a heartbeat. The caller adds the fields that describe its node.
    *
-   * @param syncedBatch the newest synced batch of this node's log
-   * @param clockJumpMillis the jump of this node's clock that its grants leave out: Rule T2
+   * @param isForWitness whether the heartbeat tells how far this node has stored each group. Rule
+   *     W3.
    */
-  public static Envelope write(Heartbeats.Heartbeat beat, long syncedBatch, long clockJumpMillis) {
+  public static Heartbeat.Builder write(Heartbeats.Heartbeat beat, boolean isForWitness) {
     var out =
-        io.github.skywalker.proto.Heartbeat.newBuilder()
+        Heartbeat.newBuilder()
             .setSentNanos(beat.sentNanos())
             .setDigest(beat.changeNumber())
-            .setSyncedBatch(syncedBatch)
-            .setClockJumpMillis(clockJumpMillis)
             .setMasterPriority(beat.masterPriority())
             .setLinks(write(beat.links()));
     if (!beat.masters().equals(MasterReport.NONE)) {
@@ -58,6 +56,7 @@ public final class HeartbeatCodec {
           GroupMark.newBuilder()
               .setGroup(mark.group())
               .setChosenUpTo(mark.chosenUpTo())
+              .setStoredUpTo(isForWitness ? mark.storedUpTo() : 0)
               .setLearnsOnly(mark.participation() == Participation.LEARNS)
               .setEnded(mark.participation() == Participation.ENDED)
               .addAllMachines(mark.machines())
@@ -71,90 +70,29 @@ public final class HeartbeatCodec {
     }
     for (Heartbeats.Advance advance : beat.advances()) {
       out.addAdvancedGroups(advance.group()).addAdvancedChosenUpTo(advance.chosenUpTo());
+      if (isForWitness) {
+        out.addAdvancedStoredUpTo(advance.storedUpTo());
+      }
     }
-    return Envelope.newBuilder().setHeartbeat(out).build();
-  }
-
-  /** Adds to an encoded heartbeat how far this node has stored each group. Rule W3. */
-  public static Envelope withStored(Envelope encoded, Heartbeats.Heartbeat beat) {
-    var out = encoded.getHeartbeat().toBuilder();
-    for (int i = 0; i < beat.progress().size(); i++) {
-      out.getMarksBuilder(i).setStoredUpTo(beat.progress().get(i).storedUpTo());
-    }
-    beat.advances().forEach(advance -> out.addAdvancedStoredUpTo(advance.storedUpTo()));
-    return encoded.toBuilder().setHeartbeat(out).build();
-  }
-
-  /** Adds to an encoded heartbeat the space that this node has for a larger state. */
-  public static Envelope withSpace(Envelope encoded, FullDisks.Space space, String contents) {
-    if (space == FullDisks.Space.AMPLE) {
-      return encoded;
-    }
-    return encoded.toBuilder()
-        .setHeartbeat(
-            encoded.getHeartbeat().toBuilder()
-                .setDiskFull(space == FullDisks.Space.FULL)
-                .setDiskContents(contents)
-                .setDiskTight(space == FullDisks.Space.TIGHT))
-        .build();
+    return out;
   }
 
   /** Returns the contents of the sender's disk, as text that is safe for logs and terminals. */
-  public static String readContents(io.github.skywalker.proto.Heartbeat heartbeat) {
+  public static String readContents(Heartbeat heartbeat) {
     String text = heartbeat.getDiskContents();
     return text.length() <= MAX_CONTENTS && PRINTABLE.matchesAllOf(text) ? text : "";
   }
 
   /** Returns the space that the sender of a heartbeat has for a larger state. */
-  public static FullDisks.Space readSpace(io.github.skywalker.proto.Heartbeat heartbeat) {
+  public static FullDisks.Space readSpace(Heartbeat heartbeat) {
     if (heartbeat.getDiskFull()) {
       return FullDisks.Space.FULL;
     }
     return heartbeat.getDiskTight() ? FullDisks.Space.TIGHT : FullDisks.Space.AMPLE;
   }
 
-  /** Adds to an encoded heartbeat the targets for whose messages this node has no memory. */
-  public static Envelope withFullTargets(Envelope encoded, FullTargets full) {
-    return encoded.toBuilder()
-        .setHeartbeat(
-            encoded.getHeartbeat().toBuilder()
-                .setAllTargetsFull(full.isAll())
-                .addAllFullTargets(full.checksums()))
-        .build();
-  }
-
-  public static FullTargets readFullTargets(io.github.skywalker.proto.Heartbeat beat) {
+  public static FullTargets readFullTargets(Heartbeat beat) {
     return new FullTargets(beat.getAllTargetsFull(), beat.getFullTargetsList());
-  }
-
-  /** Adds to an encoded heartbeat that this node closes in order. */
-  public static Envelope asLast(Envelope encoded) {
-    return encoded.toBuilder()
-        .setHeartbeat(encoded.getHeartbeat().toBuilder().setIsLast(true))
-        .build();
-  }
-
-  /** Adds to an encoded heartbeat that this node has failed to open some of its managed groups. */
-  public static Envelope withCannotOpen(Envelope encoded) {
-    return encoded.toBuilder()
-        .setHeartbeat(encoded.getHeartbeat().toBuilder().setCannotOpen(true))
-        .build();
-  }
-
-  /** Adds the groups whose mastership the receiver must give up to an encoded heartbeat. */
-  public static Envelope withWithdrawals(Envelope encoded, List<Integer> groups) {
-    return encoded.toBuilder()
-        .setHeartbeat(encoded.getHeartbeat().toBuilder().addAllWithdrawFrom(groups))
-        .build();
-  }
-
-  /** Adds the progress of the sender's checkpoint transfers to an encoded heartbeat. */
-  public static Envelope withFetched(
-      Envelope encoded, Map<Integer, Long> bytes, Set<Integer> loading) {
-    return encoded.toBuilder()
-        .setHeartbeat(
-            encoded.getHeartbeat().toBuilder().putAllFetchedBytes(bytes).addAllLoading(loading))
-        .build();
   }
 
   private static io.github.skywalker.proto.LinkReport.Builder write(LinkReport links) {
@@ -200,8 +138,7 @@ public final class HeartbeatCodec {
   }
 
   /** Decodes a heartbeat. */
-  public static Heartbeats.Heartbeat read(io.github.skywalker.proto.Heartbeat in)
-      throws MalformedMessageException {
+  public static Heartbeats.Heartbeat read(Heartbeat in) throws MalformedMessageException {
     if (in.getMarksCount() > Heartbeats.MAX_GROUPS) {
       throw new MalformedMessageException(
           "a heartbeat with more than " + Heartbeats.MAX_GROUPS + " groups", null);
@@ -238,7 +175,7 @@ public final class HeartbeatCodec {
         read(in.getMasters()));
   }
 
-  private static List<Heartbeats.Advance> readAdvances(io.github.skywalker.proto.Heartbeat in)
+  private static List<Heartbeats.Advance> readAdvances(Heartbeat in)
       throws MalformedMessageException {
     int count = in.getAdvancedGroupsCount();
     boolean hasStored = in.getAdvancedStoredUpToCount() > 0;

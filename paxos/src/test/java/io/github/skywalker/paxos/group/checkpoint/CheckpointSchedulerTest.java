@@ -28,7 +28,6 @@ import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.core.ElectionLimit;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Replica;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.life.DisputeState;
 import io.github.skywalker.paxos.protocol.life.Life;
 import io.github.skywalker.paxos.protocol.life.Setup;
@@ -96,7 +95,7 @@ final class CheckpointSchedulerTest {
             Plain.options(1, 1, true, 10, 1000, 100, 100, 100, () -> 1000, 1),
             Ballot.ZERO,
             ALONE,
-            new Grants(1, 1, 0),
+            Plain.grants(1, 1, 0),
             Plain.wallClocks(),
             Plain.shortages(),
             new ElectionLimit(1),

@@ -129,9 +129,9 @@ class AcceptorTableTest {
         return String.join(" ", said);
       }
     } else if (asked.endsWith("accept chosen")) {
-      receive(from, new Message.Accept(ballot, 1, Value.NOOP, 0));
+      receive(from, new Message.Accept(ballot, 1, Value.NOOP, 0, 0));
     } else if (asked.endsWith("accept")) {
-      receive(from, new Message.Accept(ballot, 2, Value.NOOP, 0));
+      receive(from, new Message.Accept(ballot, 2, Value.NOOP, 0, 0));
     } else if (asked.endsWith("canvass")) {
       receive(from, new Message.Canvass(ballot, 2));
     } else if (asked.endsWith("prepare")) {

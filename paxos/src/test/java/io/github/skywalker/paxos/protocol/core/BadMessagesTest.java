@@ -112,7 +112,7 @@ class BadMessagesTest {
       assertEquals(mine, testNode.replica().promised());
     }
     if (role == Role.PREPARED) {
-      receive(1, new Message.Promise(mine, 2, 2, 0, List.of(), STAMP));
+      receive(1, new Message.Promise(mine, 2, 2, 0, List.of(), STAMP, 0));
       testNode.sync(now);
       assertEquals(mine, testNode.replica().prepared());
     }
@@ -128,7 +128,7 @@ class BadMessagesTest {
         List.of(
             ballot -> new Message.Canvass(ballot, 2),
             ballot -> new Message.Prepare(ballot, 2),
-            ballot -> new Message.Accept(ballot, 2, Value.NOOP, 1),
+            ballot -> new Message.Accept(ballot, 2, Value.NOOP, 1, 0),
             ballot -> new Message.Chosen(ballot, 1),
             ballot -> new Message.Confirm(ballot, 1),
             Message.Release::new,
@@ -150,10 +150,10 @@ class BadMessagesTest {
             instance -> new Message.Canvass(theirs, instance),
             instance -> new Message.Prepare(theirs, instance),
             instance -> new Message.Prepare(theirs, 2, instance),
-            instance -> new Message.Accept(theirs, instance, Value.NOOP, 1),
+            instance -> new Message.Accept(theirs, instance, Value.NOOP, 1, 0),
             instance ->
                 new Message.Promise(
-                    mine, 2, 2, 0, List.of(new Message.Report(FAR, null, Value.NOOP)), STAMP),
+                    mine, 2, 2, 0, List.of(new Message.Report(FAR, null, Value.NOOP)), STAMP, 0),
             Message.Learn::new,
             instance -> new Message.Learned(instance, List.of(Value.NOOP, Value.NOOP), 1, null));
     for (long instance : NEVER_INSTANCES) {
@@ -161,7 +161,7 @@ class BadMessagesTest {
         isDropped(2, kind.apply(instance));
       }
     }
-    isDropped(2, new Message.Accept(theirs, FAR, Value.NOOP, 1));
+    isDropped(2, new Message.Accept(theirs, FAR, Value.NOOP, 1, 0));
   }
 
   @ParameterizedTest
@@ -173,7 +173,7 @@ class BadMessagesTest {
         List.of(
             upTo -> new Message.Favour(mine, upTo),
             upTo -> new Message.Behind(mine, upTo),
-            upTo -> new Message.Accept(theirs, 2, Value.NOOP, upTo),
+            upTo -> new Message.Accept(theirs, 2, Value.NOOP, upTo, 0),
             upTo -> new Message.Chosen(theirs, upTo),
             upTo -> new Message.Learned(2, List.of(), upTo, null),
             upTo -> new Message.ReadAt(1, upTo));
@@ -212,7 +212,7 @@ class BadMessagesTest {
     become(role);
     Phase before = testNode.replica().phase();
     receive(STRANGER, new Message.Favour(mine, 1));
-    receive(STRANGER, new Message.Promise(mine, 2, 2, 0, List.of(), STAMP));
+    receive(STRANGER, new Message.Promise(mine, 2, 2, 0, List.of(), STAMP, 0));
     receive(STRANGER, new Message.Accepted(mine, 2, STAMP));
     receive(STRANGER, new Message.Confirmed(mine, 0, STAMP));
     testNode.sync(now);
@@ -233,7 +233,7 @@ class BadMessagesTest {
             new Ballot(0, Long.MAX_VALUE, 1, 1),
             Ballot.ZERO)) {
       isDropped(2, new Message.Favour(other, 1));
-      isDropped(2, new Message.Promise(other, 2, 2, 0, List.of(), STAMP));
+      isDropped(2, new Message.Promise(other, 2, 2, 0, List.of(), STAMP, 0));
       isDropped(2, new Message.Reject(other, new Ballot(0, 8, 1, 1)));
       isDropped(2, new Message.Leased(other, 5));
       isDropped(2, new Message.Behind(other, 1));
@@ -263,14 +263,14 @@ class BadMessagesTest {
   void aPromiseWithGapsDoesNotCount() {
     become(Role.PREPARING);
     BiFunction<Long, Long, Message> part =
-        (from, next) -> new Message.Promise(mine, 2, from, next, List.of(), STAMP);
+        (from, next) -> new Message.Promise(mine, 2, from, next, List.of(), STAMP, 0);
     for (long odd : new long[] {3, 9, Long.MAX_VALUE}) {
       receive(1, part.apply(odd, 0L));
     }
     for (long odd : new long[] {-1, 1, 2, Long.MIN_VALUE}) {
       receive(1, part.apply(2L, odd));
     }
-    receive(1, new Message.Promise(mine, 3, 3, 0, List.of(), STAMP));
+    receive(1, new Message.Promise(mine, 3, 3, 0, List.of(), STAMP, 0));
     testNode.sync(now);
     assertEquals(Phase.PREPARING, testNode.replica().phase());
     receive(1, part.apply(2L, 7L));
@@ -297,7 +297,7 @@ class BadMessagesTest {
 
   @Test
   void emptyAndEndlessGrantsDoNotCount() {
-    Grants grants = new Grants(1, 3, Long.MIN_VALUE);
+    Grants grants = Plain.grants(1, 3, Long.MIN_VALUE);
     Heartbeats heartbeats =
         new Heartbeats(3, 1000, new LeaseTime(0, 0), 1000, 1, grants, Plain.wallClocks());
     heartbeats.connected(2, now);
@@ -357,7 +357,7 @@ class BadMessagesTest {
     said.clear();
     Ballot next = new Ballot(0, testNode.replica().promised().round() + 1, 1, 1);
     receive(1, new Message.Prepare(next, 2));
-    receive(1, new Message.Accept(next, 2, Value.NOOP, 1));
+    receive(1, new Message.Accept(next, 2, Value.NOOP, 1, 0));
     testNode.sync(now);
     assertTrue(said.contains("Promise"), () -> "" + said);
     assertTrue(said.contains("Accepted"), () -> "" + said);

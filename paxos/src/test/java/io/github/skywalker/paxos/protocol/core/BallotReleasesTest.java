@@ -10,7 +10,7 @@ import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.util.Labels;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -24,7 +24,7 @@ class BallotReleasesTest {
       new BuiltInState(Membership.founding(List.of(new Member(1, "one", 7_000))));
   private final StepOutput out = new StepOutput(1, Labels.NONE);
   private final BallotReleases releases =
-      new BallotReleases(100, state, new Grants(1, 1, Long.MIN_VALUE), out);
+      new BallotReleases(100, state, Plain.grants(1, 1, Long.MIN_VALUE), out);
 
   BallotReleasesTest() {
     releases.release(Ballot.ZERO, FORMER.nodeId(), 0);

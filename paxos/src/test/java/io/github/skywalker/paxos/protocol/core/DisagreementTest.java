@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.paxos.protocol.core.Message.Accept;
 import io.github.skywalker.paxos.protocol.core.Message.Learn;
@@ -30,7 +31,7 @@ class DisagreementTest {
   private static final Value OTHER = value("other");
 
   private final StepOutput out = new StepOutput(1, Labels.NONE);
-  private final Grants grants = new Grants(1, 1, Long.MIN_VALUE);
+  private final Grants grants = Plain.grants(1, 1, Long.MIN_VALUE);
   private final Instances instances = new Instances(0, 2, () -> Long.MAX_VALUE);
   private final Disagreement disagreement =
       new Disagreement(1, RETRY, grants, new BuiltInState(members(5)), instances, out);
@@ -155,8 +156,8 @@ class DisagreementTest {
   void aVoteThatAMachineHasAppliedIsComparedAndNotReplaced() {
     instances.accept(4, ballot(3), MINE);
     instances.noteExecuted(4, MINE.checksum());
-    assertTrue(disagreement.allows(4, new Accept(ballot(4), 4, MINE, 3)));
-    assertFalse(disagreement.allows(5, new Accept(ballot(5), 4, OTHER, 3)));
+    assertTrue(disagreement.allows(4, new Accept(ballot(4), 4, MINE, 3, 0)));
+    assertFalse(disagreement.allows(5, new Accept(ballot(5), 4, OTHER, 3, 0)));
     assertFalse(disagreement.isOpen(), "the ballot may be unable to choose anything");
     assertTrue(disagreement.contradicts(5, ballot(5), 4));
   }
@@ -194,17 +195,17 @@ class DisagreementTest {
 
   @Test
   void aDifferentValueInAnAcceptCountsOnlyWhenItsBallotHasCountedTheInstance() {
-    assertTrue(disagreement.allows(4, new Accept(ballot(4), 3, OTHER, 2)));
-    assertTrue(disagreement.allows(4, new Accept(ballot(4), 4, OTHER, 2)));
-    assertFalse(disagreement.allows(4, new Accept(ballot(4), 5, OTHER, 3)));
+    assertTrue(disagreement.allows(4, new Accept(ballot(4), 3, OTHER, 2, 0)));
+    assertTrue(disagreement.allows(4, new Accept(ballot(4), 4, OTHER, 2, 0)));
+    assertFalse(disagreement.allows(4, new Accept(ballot(4), 5, OTHER, 3, 0)));
     assertTrue(disagreement.isOpen());
   }
 
   @Test
   void theCountOfAnotherBallotDoesNotConcernAValue() {
-    assertTrue(disagreement.allows(4, new Accept(ballot(4), 3, OTHER, 2)));
+    assertTrue(disagreement.allows(4, new Accept(ballot(4), 3, OTHER, 2, 0)));
     assertFalse(disagreement.contradicts(5, ballot(5), 3));
-    assertTrue(disagreement.allows(5, new Accept(ballot(3), 2, OTHER, 1)), "of a lower ballot");
+    assertTrue(disagreement.allows(5, new Accept(ballot(3), 2, OTHER, 1, 0)), "of a lower ballot");
     assertFalse(disagreement.contradicts(5, ballot(3), 2));
     assertTrue(disagreement.contradicts(4, ballot(4), 3));
   }
@@ -212,12 +213,12 @@ class DisagreementTest {
   @Test
   void aBallotWithTwoValuesForOneInstanceGetsNoMoreVotes() {
     instances.accept(4, ballot(4), MINE);
-    assertTrue(disagreement.allows(4, new Accept(ballot(4), 4, MINE, 3)));
-    assertTrue(disagreement.allows(5, new Accept(ballot(5), 4, OTHER, 3)));
-    assertFalse(disagreement.allows(4, new Accept(ballot(4), 4, OTHER, 3)));
-    assertFalse(disagreement.allows(4, new Accept(ballot(4), 5, OTHER, 3)));
+    assertTrue(disagreement.allows(4, new Accept(ballot(4), 4, MINE, 3, 0)));
+    assertTrue(disagreement.allows(5, new Accept(ballot(5), 4, OTHER, 3, 0)));
+    assertFalse(disagreement.allows(4, new Accept(ballot(4), 4, OTHER, 3, 0)));
+    assertFalse(disagreement.allows(4, new Accept(ballot(4), 5, OTHER, 3, 0)));
     assertTrue(disagreement.isReused(ballot(4)));
     assertFalse(disagreement.isOpen());
-    assertTrue(disagreement.allows(5, new Accept(ballot(5), 5, OTHER, 3)));
+    assertTrue(disagreement.allows(5, new Accept(ballot(5), 5, OTHER, 3, 0)));
   }
 }

@@ -10,7 +10,6 @@ import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.protocol.Plain;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,13 +52,13 @@ class ElectionTimerTest {
             new Learner(
                 1,
                 RETRY,
-                new Grants(1, 1, Long.MIN_VALUE),
+                Plain.grants(1, 1, Long.MIN_VALUE),
                 state,
                 instances,
                 new Disagreement(
                     1,
                     RETRY,
-                    new Grants(1, 1, Long.MIN_VALUE),
+                    Plain.grants(1, 1, Long.MIN_VALUE),
                     state,
                     instances,
                     new StepOutput(1, Labels.NONE)),

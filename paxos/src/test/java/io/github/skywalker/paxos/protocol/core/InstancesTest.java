@@ -144,7 +144,7 @@ class InstancesTest {
       Ballot its = new Ballot(0, round, round, 1);
       testNode.step(new Event.Received(round, new Message.Prepare(its, 1)), round);
       for (int i = 1; i <= 4; i++) {
-        testNode.step(new Event.Received(round, new Message.Accept(its, i, large, 0)), round);
+        testNode.step(new Event.Received(round, new Message.Accept(its, i, large, 0, 0)), round);
       }
       testNode.sync(round);
       said.removeIf("Promise"::equals);

@@ -60,7 +60,7 @@ class LargePromiseTest {
     Ballot former = new Ballot(0, 1, 3, 1);
     Value large = value("x".repeat(Acceptor.MAX_PART_BYTES));
     for (int instance = 1; instance <= VOTES; instance++) {
-      receive(two, 3, new Message.Accept(former, instance, large, 0));
+      receive(two, 3, new Message.Accept(former, instance, large, 0, 0));
     }
     two.sync(now);
     byte[] payload = {1};

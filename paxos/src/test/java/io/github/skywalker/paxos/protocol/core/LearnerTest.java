@@ -13,6 +13,7 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.paxos.protocol.core.Message.Learned;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
@@ -31,14 +32,14 @@ class LearnerTest {
   private final List<String> executed = new ArrayList<>();
   private Instances instances = new Instances(0, 100, () -> Long.MAX_VALUE);
   private BuiltInState state = new BuiltInState(members(5));
-  private final Grants grants = new Grants(1, 1, Long.MIN_VALUE);
+  private final Grants grants = Plain.grants(1, 1, Long.MIN_VALUE);
   private Disagreement disagreement;
   private Learner learner = learner();
   private long now = 1_000;
 
   private Learner learner() {
     disagreement =
-        new Disagreement(1, RETRY, new Grants(1, 1, Long.MIN_VALUE), state, instances, out);
+        new Disagreement(1, RETRY, Plain.grants(1, 1, Long.MIN_VALUE), state, instances, out);
     return new Learner(
         1,
         RETRY,

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.heartbeats.GrantStamp;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,7 +22,7 @@ class LeaseTest {
   private static final GrantStamp BEFORE = new GrantStamp(1, 0);
   private static final GrantStamp AFTER = new GrantStamp(1, 1);
 
-  private final Grants grants = new Grants(1, 1, Long.MIN_VALUE);
+  private final Grants grants = Plain.grants(1, 1, Long.MIN_VALUE);
   private final Lease lease = new Lease(1, false, grants, voters(3));
 
   @BeforeEach

@@ -30,7 +30,7 @@ class Phase1Test {
   private final StepOutput out = new StepOutput(1, Labels.NONE);
   private final BuiltInState state = new BuiltInState(members(3));
   private final Instances instances = new Instances(0, TAIL, () -> Long.MAX_VALUE);
-  private final Grants grants = new Grants(1, 1, Long.MIN_VALUE);
+  private final Grants grants = Plain.grants(1, 1, Long.MIN_VALUE);
   private final Lease lease = new Lease(1, false, grants, voters(3));
   private final Acceptor acceptor =
       new Acceptor(
@@ -57,7 +57,7 @@ class Phase1Test {
   }
 
   private void promisedByAnother() {
-    phase1.promised(2, new Promise(BALLOT, 1, 1, 0, List.of(), GrantStamp.NONE));
+    phase1.promised(2, new Promise(BALLOT, 1, 1, 0, List.of(), GrantStamp.NONE, 0));
   }
 
   @Test

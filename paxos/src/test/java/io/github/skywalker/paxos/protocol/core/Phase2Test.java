@@ -46,7 +46,7 @@ class Phase2Test {
   private final StepOutput out = new StepOutput(1, Labels.NONE);
   private final BuiltInState state = new BuiltInState(members(3));
   private final Instances instances = new Instances(0, 100, () -> share);
-  private final Grants grants = new Grants(1, 1, Long.MIN_VALUE);
+  private final Grants grants = Plain.grants(1, 1, Long.MIN_VALUE);
   private final Lease lease = new Lease(1, false, grants, voters(3));
   private final Acceptor acceptor =
       new Acceptor(
@@ -77,7 +77,7 @@ class Phase2Test {
           grants,
           state,
           instances,
-          new Disagreement(1, RETRY, new Grants(1, 1, Long.MIN_VALUE), state, instances, out),
+          new Disagreement(1, RETRY, Plain.grants(1, 1, Long.MIN_VALUE), state, instances, out),
           out,
           new Learner.Execution() {
             @Override
@@ -95,8 +95,8 @@ class Phase2Test {
   private Phase2 lead(Value masterEntry, Report... reports) {
     assertTrue(acceptor.prepareOwn(BALLOT, NOW));
     Phase1 phase1 = new Phase1(BALLOT, voters(3), 1, RETRY, instances, acceptor, out);
-    phase1.promised(2, new Promise(BALLOT, 1, 1, 0, List.of(reports), GrantStamp.NONE));
-    phase1.promised(3, new Promise(BALLOT, 1, 1, 0, List.of(), GrantStamp.NONE));
+    phase1.promised(2, new Promise(BALLOT, 1, 1, 0, List.of(reports), GrantStamp.NONE, 0));
+    phase1.promised(3, new Promise(BALLOT, 1, 1, 0, List.of(), GrantStamp.NONE, 0));
     assertTrue(phase1.isComplete());
     changes.begin(BALLOT);
     takeAndSync();

@@ -218,7 +218,7 @@ class ProposerTableTest {
   }
 
   private static Message promise(Ballot ballot) {
-    return new Message.Promise(ballot, 2, 2, 0, List.of(), GrantStamp.NONE);
+    return new Message.Promise(ballot, 2, 2, 0, List.of(), GrantStamp.NONE, 0);
   }
 
   /* The way to each phase. Half of the members have answered the request of the phase. */

@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.Times;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,12 +44,12 @@ class ReadsTest {
           direct,
           () -> chosenUpTo,
           out);
-  private final Lease dead = new Lease(1, false, new Grants(1, 1, Long.MIN_VALUE), voters(5));
+  private final Lease dead = new Lease(1, false, Plain.grants(1, 1, Long.MIN_VALUE), voters(5));
   private long now = 1_000;
 
   /** The live lease of a sole member, which needs no grant. */
   private static Lease live() {
-    Lease lease = new Lease(1, false, new Grants(1, 1, Long.MIN_VALUE), voters(1));
+    Lease lease = new Lease(1, false, Plain.grants(1, 1, Long.MIN_VALUE), voters(1));
     lease.begin(BALLOT, voters(1));
     lease.prepared();
     assertTrue(lease.leftNanos(0) > 0);

@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.protocol.Plain;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.util.Labels;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -34,9 +33,9 @@ class ReplicaTest {
   @Test
   void aFailedStepSendsAndWritesNothing() {
     Replica replica = replica();
-    replica.step(received(new Message.Accept(BALLOT, 1, Value.NOOP, 0)), 1);
+    replica.step(received(new Message.Accept(BALLOT, 1, Value.NOOP, 0, 0)), 1);
     broken = true;
-    Event next = received(new Message.Accept(BALLOT, 2, Value.NOOP, 1));
+    Event next = received(new Message.Accept(BALLOT, 2, Value.NOOP, 1, 0));
     assertThrows(IllegalStateException.class, () -> replica.step(next, 2));
     Ready last = replica.step(new Event.Halt("a step failed"), 3);
     assertEquals(0, last.writes.size());
@@ -51,7 +50,7 @@ class ReplicaTest {
     LagBudget budget = new LagBudget(value.bytes().length);
     Replica replica = replica();
     replica.setLagBudget(budget);
-    replica.step(received(new Message.Accept(BALLOT, 5, value, 0)), 1);
+    replica.step(received(new Message.Accept(BALLOT, 5, value, 0, 0)), 1);
     assertFalse(budget.hasRoomFor(1));
     replica.step(new Event.Halt("a machine failed"), 2);
     assertFalse(budget.hasRoomFor(1));
@@ -63,7 +62,7 @@ class ReplicaTest {
   void aStepThatEndsInAnImpossibleStateHaltsTheGroupAndSendsNothing() {
     Replica replica = replica();
     replica.instances.choose(1, Value.NOOP); // The value is not executed.
-    Ready ready = replica.step(received(new Message.Accept(BALLOT, 2, Value.NOOP, 0)), 1);
+    Ready ready = replica.step(received(new Message.Accept(BALLOT, 2, Value.NOOP, 0, 0)), 1);
     assertEquals(List.of(), ready.writes);
     assertEquals(List.of(), ready.afterSync);
     assertEquals(
@@ -77,7 +76,7 @@ class ReplicaTest {
         Plain.options(1, 1, true, 8, 1_000, RETRY, 1_000, 10_000, this::share, 1),
         Ballot.ZERO,
         members(3),
-        new Grants(1, 1, Long.MIN_VALUE),
+        Plain.grants(1, 1, Long.MIN_VALUE),
         Plain.wallClocks(),
         Plain.shortages(),
         new ElectionLimit(1),

@@ -35,11 +35,11 @@ class ReportedValuesTest {
   }
 
   private void promise(int from, Report... reports) {
-    reported.add(from, new Promise(BALLOT, 5, 5, 0, List.of(reports), GrantStamp.NONE));
+    reported.add(from, new Promise(BALLOT, 5, 5, 0, List.of(reports), GrantStamp.NONE, 0));
   }
 
   private void part(int from, long begin, long next, Report... reports) {
-    reported.add(from, new Promise(BALLOT, 5, begin, next, List.of(reports), GrantStamp.NONE));
+    reported.add(from, new Promise(BALLOT, 5, begin, next, List.of(reports), GrantStamp.NONE, 0));
   }
 
   @Test
@@ -121,9 +121,9 @@ class ReportedValuesTest {
     promise(1);
     promise(2);
     List<Report> reports = List.of(vote(5, 8, "wrong"));
-    reported.add(3, new Promise(ballot(8), 5, 5, 0, reports, GrantStamp.NONE));
-    reported.add(3, new Promise(BALLOT, 4, 5, 0, reports, GrantStamp.NONE));
-    reported.add(3, new Promise(BALLOT, 6, 6, 0, reports, GrantStamp.NONE));
+    reported.add(3, new Promise(ballot(8), 5, 5, 0, reports, GrantStamp.NONE, 0));
+    reported.add(3, new Promise(BALLOT, 4, 5, 0, reports, GrantStamp.NONE, 0));
+    reported.add(3, new Promise(BALLOT, 6, 6, 0, reports, GrantStamp.NONE, 0));
     promise(9, vote(5, 8, "wrong"));
     assertFalse(reported.isComplete());
     assertEquals(4, reported.top());

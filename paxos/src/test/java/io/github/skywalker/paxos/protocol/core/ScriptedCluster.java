@@ -433,7 +433,7 @@ final class ScriptedCluster {
       case "Promise" -> {
         long first = number(words.get(2));
         yield new Message.Promise(
-            ballot(words.get(1)), first, first, 0, List.of(), new GrantStamp(1, 0));
+            ballot(words.get(1)), first, first, 0, List.of(), new GrantStamp(1, 0), 0);
       }
       case "Reject" -> new Message.Reject(ballot(words.get(1)), ballot(words.get(2)));
       case "Behind" -> new Message.Behind(ballot(words.get(1)), number(words.get(2)));
@@ -443,7 +443,8 @@ final class ScriptedCluster {
               ballot(words.get(1)),
               number(words.get(2)),
               value(words.get(3)),
-              number(words.get(4)));
+              number(words.get(4)),
+              0);
       case "Accepted" ->
           new Message.Accepted(ballot(words.get(1)), number(words.get(2)), new GrantStamp(1, 0));
       case "Chosen" -> new Message.Chosen(ballot(words.get(1)), number(words.get(2)));

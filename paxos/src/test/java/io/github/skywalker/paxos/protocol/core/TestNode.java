@@ -82,7 +82,7 @@ final class TestNode {
   /** Starts the node. If the log is damaged, it has only its checkpoint. */
   void start(long waitUntil, boolean damaged) {
     boot++;
-    grants = new Grants(id, boot, waitUntil);
+    grants = Plain.grants(id, boot, waitUntil);
     replica =
         new Replica(
             options.apply(boot),

@@ -50,7 +50,7 @@ class WitnessVotesTest {
       node.grants().addWitness(3);
     }
     for (long instance = LAST; instance <= LAST + 1; instance++) {
-      Message accept = new Message.Accept(BALLOT, instance, value("a"), LAST - 1);
+      Message accept = new Message.Accept(BALLOT, instance, value("a"), LAST - 1, 0);
       node.step(new Event.Received(1, accept), 1);
     }
     node.sync(1);
@@ -60,8 +60,8 @@ class WitnessVotesTest {
   @Test
   void aFounderThatVotesBeforeItKnowsTheFoundersExecutesTheValuesAfterwards() {
     TestNode node = start(LogRecordCodec.NO_FOUNDERS);
-    node.step(new Event.Received(1, new Message.Accept(BALLOT, 1, value("a"), 0)), 1);
-    node.step(new Event.Received(1, new Message.Accept(BALLOT, 2, value("b"), 1)), 1);
+    node.step(new Event.Received(1, new Message.Accept(BALLOT, 1, value("a"), 0, 0)), 1);
+    node.step(new Event.Received(1, new Message.Accept(BALLOT, 2, value("b"), 1, 0)), 1);
     node.step(new Event.Received(1, new Message.Chosen(BALLOT, 2)), 1);
     assertEquals(0, node.replica().chosenUpTo());
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.Times;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,7 +18,7 @@ class GrantsTest {
 
   private static final Ballot OF_TWO = new Ballot(0, 1, 2, 5);
 
-  private final Grants grants = new Grants(1, 3, Long.MIN_VALUE);
+  private final Grants grants = Plain.grants(1, 3, Long.MIN_VALUE);
 
   @Test
   void aGrantProtectsThePromiseOfItsOwnerUntilItRunsOut() {
@@ -72,7 +73,7 @@ class GrantsTest {
 
   @Test
   void afterARestartOnlyPromisesWithoutAPossibleLeaseAreGiven() {
-    Grants waiting = new Grants(1, 3, 100);
+    Grants waiting = Plain.grants(1, 3, 100);
     assertEquals(100, waiting.waitEnd(10));
     assertEquals(90, waiting.protectedFor(OF_TWO, false, 3, 10));
     assertEquals(0, waiting.protectedFor(OF_TWO, true, 3, 10));
@@ -174,8 +175,8 @@ class GrantsTest {
     private static final int GROUPS = 3;
 
     private final SplittableRandom random;
-    private final Grants acceptor = new Grants(1, 1, Long.MIN_VALUE);
-    private final Grants owner = new Grants(OWNER, 1, Long.MIN_VALUE);
+    private final Grants acceptor = Plain.grants(1, 1, Long.MIN_VALUE);
+    private final Grants owner = Plain.grants(OWNER, 1, Long.MIN_VALUE);
     private final Ballot[] promised = new Ballot[GROUPS];
     private final boolean[] released = new boolean[GROUPS];
     private final Ballot[] ledIn = new Ballot[GROUPS];

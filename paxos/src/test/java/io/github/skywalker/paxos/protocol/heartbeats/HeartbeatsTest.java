@@ -24,7 +24,7 @@ class HeartbeatsTest {
           new LeaseTime(0, 0),
           PERIOD,
           1,
-          new Grants(1, 1, Long.MIN_VALUE),
+          Plain.grants(1, 1, Long.MIN_VALUE),
           Plain.wallClocks());
 
   private Heartbeats.Heartbeat beat(long now) {

@@ -193,7 +193,8 @@ record Condition(List<Place> places, boolean isInDispute, boolean isEphemeral) {
         IntStream.range(0, places.size())
             .mapToObj(node -> factsOf(node, places.get(node)))
             .toList(),
-        List.of(factsOf(NEW_NODE, new Place(State.RUNS, false, false))));
+        List.of(factsOf(NEW_NODE, new Place(State.RUNS, false, false))),
+        List.of());
   }
 
   private ReplicaFacts factsOf(int node, Place place) {

@@ -109,7 +109,7 @@ class MessageCodecTest {
             -1,
             new LinkReport(Set.of(2, 3), Set.of(4), Map.of(3, 450), true, true, Map.of(3, 30_000)),
             new MasterReport(7, Set.of(2, 3)));
-    assertEquals(beat, HeartbeatCodec.read(HeartbeatCodec.write(beat, 7, 0).getHeartbeat()));
+    assertEquals(beat, HeartbeatCodec.read(HeartbeatCodec.write(beat, false).build()));
     Heartbeats.Grant grant = new Heartbeats.Grant(5, 2, 100, MessageSamples.STAMP, 3, 0);
     assertEquals(grant, HeartbeatCodec.read(HeartbeatCodec.write(grant).getGrant()));
   }

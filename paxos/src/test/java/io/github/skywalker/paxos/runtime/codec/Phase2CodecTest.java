@@ -31,7 +31,7 @@ class Phase2CodecTest {
     int small = (int) Math.min(number, Integer.MAX_VALUE - 2);
     Ballot ballot = new Ballot(number, number + 1, small, small + 1);
     return List.of(
-        new Message.Accept(ballot, number + 2, value, number),
+        new Message.Accept(ballot, number + 2, value, number, 0),
         new Message.Accepted(ballot, number, new GrantStamp(small + 2, number + 3)),
         new Message.Chosen(ballot, number + 2));
   }
