@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.github.skywalker.examples.journey.client.RedisClient;
+import io.github.skywalker.paxos.DataPaths;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.Releases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,13 +58,15 @@ class ReleasedClusterTest {
     Releases.unpack(release, directory);
 
     // Server 3 lacks the last writes, and has no majority.
+    Path third = processes.dataOf(3);
+    killWhen(
+        3, "the conversion of group 0", () -> Files.exists(third.resolve("journey/converted")));
+    killWhen(3, "the conversion of group 1", () -> Files.exists(third.resolve("journey/group-1")));
+    Path meta = third.resolve("paxos").resolve(DataPaths.NODE_FILE);
+    byte[] oldMeta = Files.readAllBytes(meta);
+    killWhen(3, "the new format", () -> !Arrays.equals(oldMeta, Files.readAllBytes(meta)));
     start(3);
-    killAfter(3, "Converting the database", "listens for clients");
-    start(3);
-    killAfter(3, "Converted the database", "listens for clients");
-    start(3);
-    start(1);
-    killAfter(1, "Deleted the database");
+    killWhen(1, "a deletion", () -> !Files.exists(processes.dataOf(1).resolve("journey/1")));
     processes.kill(3);
 
     // Server 2 still has its old directory, and gets the last values from one server only.
@@ -86,15 +91,10 @@ class ReleasedClusterTest {
     processes.start(node, "--members", processes.joined(1, 2, 3));
   }
 
-  /** Kills a server as soon as its present process has logged one of some texts. */
-  private void killAfter(int node, String... texts) throws Exception {
-    int earlier = processes.log(node).length();
-    Await.slowly(120, String.join(" or ", texts))
-        .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofMillis(2))
-        .until(
-            () -> processes.log(node).substring(earlier),
-            log -> Stream.of(texts).anyMatch(log::contains));
+  /** Starts a server, and kills it as soon as its files show a step. */
+  private void killWhen(int node, String step, Callable<Boolean> isReached) throws Exception {
+    start(node);
+    Await.slowly(120, step).pollInterval(Duration.ofMillis(2)).until(isReached);
     processes.kill(node);
   }
 
