@@ -30,13 +30,16 @@ public final class RemoteNode implements BackupSource {
   /**
    * Asks a server for its cluster and its groups.
    *
-   * @throws IOException if the server does not answer
+   * @throws IOException if the server does not answer, or does not check its backups
    */
   public RemoteNode(Servers.Connection server) throws IOException {
     this.server = server;
     List<Fields> content = Answer.lines(call(READ_MILLIS, "BACKUP"));
     if (content.isEmpty()) {
       throw new IOException("this is not a journey server");
+    }
+    if (content.get(0).get(BackupRules.CHECKS_MOVE).isEmpty()) {
+      throw new IOException("the server is too old; use \"journey backup\" of its own release");
     }
     clusterName = content.get(0).get("cluster").orElse("");
     content.get(0).all("group").forEach(group -> groups.add(Integer.parseInt(group)));

@@ -5,8 +5,7 @@ public final class BackupRules {
 
   /**
    * The field in the answer to {@code JOURNEY BACKUP} that shows that the server refuses
-   * checkpoints during a move of keys. The client of version 0.8.0 checks that itself if the field
-   * is missing.
+   * checkpoints during a move of keys. Version 0.2.0 lacks it.
    */
   public static final String CHECKS_MOVE = "checksMove";
 
