@@ -105,6 +105,24 @@ public final class NodeOptions {
   }
 
   /**
+   * Whether other computers may reach the port of this node: the address on which it listens is no
+   * loopback address. That includes a wildcard, and a name that does not resolve yet. The method
+   * may block while it resolves a name.
+   */
+  public boolean isBeyondLoopback() {
+    InetSocketAddress local;
+    if (values.listen != null || values.self != null) {
+      local = listen();
+    } else {
+      // A node without an address takes the one by which it reaches the cluster.
+      ManagedOptions managed = managed().orElseThrow();
+      Address address = managed.address().orElseGet(() -> managed.join().get(0));
+      local = new InetSocketAddress(address.host(), address.port());
+    }
+    return local.isUnresolved() || !local.getAddress().isLoopbackAddress();
+  }
+
+  /**
    * The directory in which this node stores its votes, log and checkpoints. Required. Each node
    * needs its own directory.
    */
@@ -520,6 +538,29 @@ public final class NodeOptions {
   }
 
   /**
+   * Whether this node, although it has TLS, also connects with nodes and clients without TLS. Its
+   * port is then as open as without TLS, and its health has a warning.
+   *
+   * <p>Default: false. Set it only while a running cluster changes to TLS: restart one node after
+   * the other with TLS and this option, then the clients with TLS, and then the nodes without this
+   * option.
+   */
+  public boolean tlsAllowPlain() {
+    return values.tlsAllowPlain;
+  }
+
+  /**
+   * Whether you trust every program that can reach the port of this node. Such a program can join
+   * the cluster, and read, change and delete all data. A node {@linkplain #isBeyondLoopback beyond
+   * loopback} starts only with TLS or with this statement. It has no effect on a node with TLS.
+   *
+   * <p>Default: false.
+   */
+  public boolean trustedNetwork() {
+    return values.trustedNetwork;
+  }
+
+  /**
    * Decides whether the groups of the service can be backed up together. Give all full nodes the
    * same guard. A witness asks a full node.
    *
@@ -651,6 +692,8 @@ public final class NodeOptions {
     private @Nullable TlsOptions tls;
     private @Nullable TlsProvider tlsProvider;
     private @Nullable String tlsClusterName;
+    private boolean tlsAllowPlain;
+    private boolean trustedNetwork;
     private BackupGuard backupGuard = BackupGuard.NONE;
     private Duration reconnectPeriod = Duration.ofMillis(50);
     private long catchUpBytesPerSecond = 64L << 20;
@@ -909,15 +952,27 @@ public final class NodeOptions {
       return this;
     }
 
-    /** Sets {@link NodeOptions#tls}. Either all nodes of a cluster use TLS, or none. */
+    /** Sets {@link NodeOptions#tls}. */
     public Builder tls(TlsOptions files) {
       this.tls = files;
       return this;
     }
 
-    /** Sets {@link NodeOptions#tlsProvider}. Either all nodes of a cluster use TLS, or none. */
+    /** Sets {@link NodeOptions#tlsProvider}. */
     public Builder tlsProvider(TlsProvider provider) {
       this.tlsProvider = provider;
+      return this;
+    }
+
+    /** Sets {@link NodeOptions#tlsAllowPlain}. It needs {@link #tls} or {@link #tlsProvider}. */
+    public Builder tlsAllowPlain(boolean isAllowed) {
+      this.tlsAllowPlain = isAllowed;
+      return this;
+    }
+
+    /** Sets {@link NodeOptions#trustedNetwork}. */
+    public Builder trustedNetwork(boolean isTrusted) {
+      this.trustedNetwork = isTrusted;
       return this;
     }
 
@@ -987,6 +1042,9 @@ public final class NodeOptions {
       Checks.that(
           tlsProvider == null || (tls == null && managed == null),
           "NodeOptions.tlsProvider cannot be combined with tls or managed");
+      Checks.that(
+          !tlsAllowPlain || tls != null || tlsProvider != null,
+          "NodeOptions.tlsAllowPlain needs tls or tlsProvider");
       if (heartbeatPeriod != null) {
         Checks.between(
             "NodeOptions.heartbeatPeriod (at most a third of the lease)",

@@ -75,6 +75,15 @@ public record TlsOptions(
     this(certificate, key, authority, Optional.empty(), NODE_ID);
   }
 
+  /**
+   * Returns the files in the folder of one node or client, as {@code skywalker certificates}
+   * creates it: {@code cert.pem}, {@code key.pem} and {@code ca.pem}. It does not read them.
+   */
+  public static TlsOptions inFolder(Path folder) {
+    return new TlsOptions(
+        folder.resolve("cert.pem"), folder.resolve("key.pem"), folder.resolve("ca.pem"));
+  }
+
   /** Returns a copy with this source of the password for the key. */
   public TlsOptions withKeyPassword(KeyPassword password) {
     return new TlsOptions(certificate, key, authority, Optional.of(password), certifiedId);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The command line options for TLS. Either all of them are given, or none. The resource bundle of
+ * The command line options for TLS: a folder, or three files, or neither. The resource bundle of
  * the command line can set the {@code clusterName} in the help, and the {@code
  * keyPasswordVariable}.
  */
@@ -20,6 +20,13 @@ public final class TlsFlags {
 
   private static final String PASSWORD_VARIABLE =
       "${bundle:keyPasswordVariable:-SKYWALKER_TLS_KEY_PASSWORD}";
+
+  @Option(
+      names = "--tls",
+      paramLabel = "FOLDER",
+      description =
+          "folder from \"skywalker certificates\"; replaces --tls-cert, --tls-key and --tls-ca")
+  private @Nullable Path folder;
 
   @Option(
       names = "--tls-cert",
@@ -63,19 +70,25 @@ public final class TlsFlags {
    * @throws IllegalArgumentException if only some of the options were given
    */
   public @Nullable TlsOptions options() {
-    if (certificate == null && key == null && authority == null && passwordFile == null) {
+    boolean hasFile = certificate != null || key != null || authority != null;
+    TlsOptions files;
+    if (folder != null && !hasFile) {
+      files = TlsOptions.inFolder(folder.toAbsolutePath());
+    } else if (folder == null && certificate != null && key != null && authority != null) {
+      files =
+          new TlsOptions(
+              certificate.toAbsolutePath(), key.toAbsolutePath(), authority.toAbsolutePath());
+    } else if (folder == null && !hasFile && passwordFile == null) {
       return null;
-    }
-    if (certificate == null || key == null || authority == null) {
+    } else {
       throw new IllegalArgumentException(
-          "Give all of --tls-cert, --tls-key and --tls-ca, or none of them");
+          "Give all of --tls-cert, --tls-key and --tls-ca, or none of them. --tls replaces all"
+              + " three");
     }
-    Path keyFile = key.toAbsolutePath();
-    return new TlsOptions(certificate.toAbsolutePath(), keyFile, authority.toAbsolutePath())
-        .withKeyPassword(
-            passwordFile == null
-                ? () -> passwordVariable(keyFile)
-                : new PasswordFile(passwordFile.toAbsolutePath()));
+    return files.withKeyPassword(
+        passwordFile == null
+            ? () -> passwordVariable(files.key())
+            : new PasswordFile(passwordFile.toAbsolutePath()));
   }
 
   private char[] passwordVariable(Path keyFile) throws IOException {
