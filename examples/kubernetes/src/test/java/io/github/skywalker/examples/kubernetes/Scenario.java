@@ -10,6 +10,7 @@ import io.github.skywalker.util.Releases;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -327,7 +328,10 @@ final class Scenario {
   private boolean lacksReplicas(String pod) throws IOException, InterruptedException {
     URI metrics =
         URI.create("http://" + api.get("pods", pod).text("status.podIP") + ":9001/metrics");
-    try (InputStream page = metrics.toURL().openStream()) {
+    URLConnection connection = metrics.toURL().openConnection();
+    connection.setRequestProperty(
+        "Authorization", "Bearer " + Files.readString(directory.resolve("token")).strip());
+    try (InputStream page = connection.getInputStream()) {
       return new String(page.readAllBytes(), StandardCharsets.UTF_8)
           .lines()
           .anyMatch(line -> line.matches("skywalker_groups_lacking_replicas\\S* [1-9].*"));

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of an {@link AdminServer}. Immutable.
  *
+ * <p>A caller without a token gets only the status of probes. Only a server on a loopback address
+ * that has no read token lets each caller read.
+ *
  * @param address the address on which the server listens; port 0 for any free port
  * @param token the token that actions require; null if actions are off
  * @param hostNames the names by which browsers and monitoring systems may address the server, in
@@ -21,22 +24,26 @@ import org.jspecify.annotations.Nullable;
  * @param tls the certificate with which the server speaks HTTPS; null for HTTP
  * @param tokenFile the file whose first line replaces the token when it changes; null if the token
  *     is fixed
+ * @param readToken the token that can only read; null if there is none
+ * @param readTokenFile like {@code tokenFile}, for {@code readToken}
  */
 public record AdminOptions(
     InetSocketAddress address,
     @Nullable String token,
     Set<String> hostNames,
     @Nullable TlsOptions tls,
-    @Nullable Path tokenFile) {
+    @Nullable Path tokenFile,
+    @Nullable String readToken,
+    @Nullable Path readTokenFile) {
 
   private static final int MIN_TOKEN = 16;
   private static final int MAX_TOKEN = 200;
 
   /**
-   * Checks the address and the token, and copies the names.
+   * Checks the address and the tokens, and copies the names.
    *
-   * @throws IllegalArgumentException if the host of the address is unknown, or the token is too
-   *     short to be safe, or has characters that HTTP does not allow
+   * @throws IllegalArgumentException if the host of the address is unknown, if a token is too short
+   *     to be safe or has characters that HTTP does not allow, or if both tokens are equal
    */
   public AdminOptions {
     if (address.isUnresolved()) {
@@ -45,22 +52,37 @@ public record AdminOptions(
               + address.getHostString()
               + "\" for the admin page is unknown. Use an address of this computer.");
     }
-    if (token != null) {
-      boolean isValid =
-          token.length() >= MIN_TOKEN
-              && token.length() <= MAX_TOKEN
-              && token.chars().allMatch(c -> c > ' ' && c < 127);
-      if (!isValid) {
-        throw new IllegalArgumentException(
-            "The token for the admin page must have "
-                + MIN_TOKEN
-                + " to "
-                + MAX_TOKEN
-                + " printable ASCII characters and no blanks. \"openssl rand -hex 16\" prints"
-                + " one.");
-      }
+    checkToken(token);
+    checkToken(readToken);
+    if (token != null && token.equals(readToken)) {
+      throw new IllegalArgumentException(
+          "The read token of the admin port must differ from its token for actions.");
     }
     hostNames = Set.copyOf(hostNames);
+  }
+
+  private static void checkToken(@Nullable String token) {
+    if (token != null
+        && (token.length() < MIN_TOKEN
+            || token.length() > MAX_TOKEN
+            || !token.chars().allMatch(c -> c > ' ' && c < 127))) {
+      throw new IllegalArgumentException(
+          "The token for the admin page must have "
+              + MIN_TOKEN
+              + " to "
+              + MAX_TOKEN
+              + " printable ASCII characters and no blanks. \"openssl rand -hex 16\" prints one.");
+    }
+  }
+
+  static String tokenIn(Path file) throws IOException {
+    String first = TextFile.firstLine(file).strip();
+    try {
+      checkToken(first);
+      return first;
+    } catch (IllegalArgumentException invalid) {
+      throw new IOException(file + ": " + invalid.getMessage(), invalid);
+    }
   }
 
   /** Returns the options of a server that only this computer can reach. Actions are off. */
@@ -68,46 +90,60 @@ public record AdminOptions(
     return at(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
   }
 
-  /** Returns the options of a server on an address. Actions are off. */
+  /** Returns the options of a server on an address, without tokens. */
   public static AdminOptions at(InetSocketAddress address) {
-    return new AdminOptions(address, null, Set.of(), null, null);
+    return new AdminOptions(address, null, Set.of(), null, null, null, null);
   }
 
   /** Returns these options with a token, which turns actions on. */
   public AdminOptions withToken(String secret) {
-    return new AdminOptions(address, secret, hostNames, tls, null);
+    return new AdminOptions(address, secret, hostNames, tls, null, readToken, readTokenFile);
   }
 
   /**
    * Returns these options with the token in the first line of a file. The server reads the file
-   * again for each request with a token, so a new token needs no restart.
+   * again for each request with a token, so a new token needs no restart. While the file is missing
+   * or invalid, there is no token.
    *
    * @throws IOException if the file cannot be read, or has no valid token; the message names it
    */
   public AdminOptions withTokenFile(Path file) throws IOException {
-    String first = TextFile.firstLine(file).strip();
-    try {
-      return new AdminOptions(address, first, hostNames, tls, file);
-    } catch (IllegalArgumentException invalid) {
-      throw new IOException(file + ": " + invalid.getMessage(), invalid);
-    }
+    return new AdminOptions(address, tokenIn(file), hostNames, tls, file, readToken, readTokenFile);
+  }
+
+  /**
+   * Returns these options with a token for Prometheus and for viewers of the page. It allows no
+   * action, and shows no data of groups.
+   */
+  public AdminOptions withReadToken(String secret) {
+    return new AdminOptions(address, token, hostNames, tls, tokenFile, secret, null);
+  }
+
+  /**
+   * Like {@link #withTokenFile}, for the token of {@link #withReadToken}.
+   *
+   * @throws IOException if the file cannot be read, or has no valid token; the message names it
+   */
+  public AdminOptions withReadTokenFile(Path file) throws IOException {
+    return new AdminOptions(address, token, hostNames, tls, tokenFile, tokenIn(file), file);
   }
 
   /** Returns these options with further names of the server, such as that of a proxy. */
   public AdminOptions withHostNames(Collection<String> names) {
-    return new AdminOptions(address, token, Set.copyOf(names), tls, tokenFile);
+    return new AdminOptions(
+        address, token, Set.copyOf(names), tls, tokenFile, readToken, readTokenFile);
   }
 
   /**
    * Returns these options with TLS 1.3. The certificate must contain the host name or the IP
-   * address that clients use. Clients need no certificate. Changed files are read again within ten
-   * seconds.
+   * address that clients use. Clients need no certificate. When the certificate is replaced or
+   * expires, its connections end within seconds.
    */
   public AdminOptions withTls(TlsOptions files) {
-    return new AdminOptions(address, token, hostNames, files, tokenFile);
+    return new AdminOptions(address, token, hostNames, files, tokenFile, readToken, readTokenFile);
   }
 
-  /** Returns the options without the token. */
+  /** Returns the options without the tokens. */
   @Override
   public String toString() {
     return "AdminOptions[" + address + (token == null ? "" : ", with a token") + "]";

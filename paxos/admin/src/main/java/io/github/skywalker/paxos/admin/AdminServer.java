@@ -15,17 +15,13 @@ import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A web server with a page that shows and controls the whole cluster, the operations of the command
@@ -36,7 +32,8 @@ import org.slf4j.LoggerFactory;
  * AdminServer admin = AdminServer.start(node, 9001);
  * }</pre>
  *
- * <p>The page is the same on every node. It has actions only if the options contain a token.
+ * <p>The page is the same on every node. {@link AdminOptions} says who may read it, and who may
+ * act.
  *
  * <p>The server uses Netty, because its limits for connections, headers and time apply to this
  * server alone. Those of the JDK's own server are properties of the whole process.
@@ -45,9 +42,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class AdminServer implements AutoCloseable {
 
-  private static final Logger log = LoggerFactory.getLogger(AdminServer.class);
-
-  private static final long REFRESH_SECONDS = 10;
   private static final int MAX_CONNECTIONS = 64;
   private static final int MAX_LINE = 4096;
   private static final int MAX_HEADERS = 16 << 10;
@@ -84,11 +78,12 @@ public final class AdminServer implements AutoCloseable {
   public static AdminServer start(Node node, AdminOptions options) throws IOException {
     EventLoopGroup loop = loop("skywalker-" + node.self().nodeId() + "-admin");
     try {
-      TlsFiles tls = options.tls() == null ? null : readAndRefresh(options.tls(), loop);
+      ChannelGroup clients = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+      PortCertificate tls =
+          options.tls() == null ? null : readAndRefresh(options.tls(), clients, loop);
       RequestGuard guard = new RequestGuard(options, node.self().host());
       ClusterWatch watch = new ClusterWatch(node, options.token() != null, loop.next());
-      Routes routes = new Routes(node, guard, new Token(options), watch);
-      ChannelGroup clients = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+      Routes routes = new Routes(node, guard, new Tokens(options), watch);
       var bound =
           new ServerBootstrap()
               .group(loop)
@@ -119,20 +114,13 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  private static TlsFiles readAndRefresh(TlsOptions options, EventLoopGroup loop)
-      throws IOException {
-    TlsFiles files = TlsFiles.read(options);
-    Runnable refresh =
-        () -> {
-          try {
-            files.refresh();
-          } catch (IOException invalid) {
-            log.warn("The admin port keeps its previous certificate: {}", invalid.getMessage());
-          }
-        };
+  private static PortCertificate readAndRefresh(
+      TlsOptions options, ChannelGroup clients, EventLoopGroup loop) throws IOException {
+    PortCertificate certificate = new PortCertificate(TlsFiles.read(options), clients);
     var unused =
-        loop.scheduleWithFixedDelay(refresh, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
-    return files;
+        loop.scheduleWithFixedDelay(
+            certificate::refresh, 0, PortCertificate.REFRESH_SECONDS, TimeUnit.SECONDS);
+    return certificate;
   }
 
   /** Creates a group with one thread, with Netty 4.1 or 4.2. */
@@ -142,16 +130,14 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private static void addHandlers(
-      Channel client, ChannelGroup clients, Routes routes, @Nullable TlsFiles tls) {
+      Channel client, ChannelGroup clients, Routes routes, @Nullable PortCertificate tls) {
     if (clients.size() >= MAX_CONNECTIONS) {
       var unused = client.close();
       return;
     }
     clients.add(client);
     if (tls != null) {
-      SSLEngine engine = tls.engine(false);
-      engine.setNeedClientAuth(false);
-      client.pipeline().addLast(new SslHandler(engine));
+      tls.encrypt(client);
     }
     client
         .pipeline()

@@ -83,7 +83,7 @@ final class AuditLog {
     return isRunning;
   }
 
-  /** Logs a request with a wrong token, or an action without one. */
+  /** Logs a request with a wrong token, or without the token that it needs. */
   void wrongToken(String caller, QueryStringDecoder request) {
     long now = nanos.getAsLong();
     if (now - nextWrongToken < 0) {

@@ -117,8 +117,8 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
     var unused =
         routes
-            .answer(request, caller(context))
-            .thenAcceptAsync(response -> write(context, response), context.executor());
+            .answer(request, caller(context), context.executor())
+            .thenAccept(response -> write(context, response));
   }
 
   private static String caller(ChannelHandlerContext context) {

@@ -14,6 +14,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.NodeReport.GroupState;
 import io.github.skywalker.api.metrics.NodeMetrics;
+import io.github.skywalker.paxos.admin.Tokens.Given;
 import io.github.skywalker.paxos.operations.LayoutRows;
 import io.github.skywalker.paxos.operations.MachineExceptions;
 import io.github.skywalker.paxos.operations.Operation;
@@ -23,6 +24,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -34,7 +36,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -60,12 +64,22 @@ final class Routes {
 
   private static final String HOLDERS = "/holders";
 
+  /** The addresses that need no token. The table of operations is the same for all clusters. */
+  private static final Set<String> OPEN =
+      Set.of(
+          "/health/live",
+          "/health/ready",
+          "/health/fit",
+          "/health/stoppable",
+          DISPUTES,
+          "/operations");
+
   /** The number of groups on one page of the table. */
   static final int PAGE = 20;
 
   private final Node node;
   private final RequestGuard guard;
-  private final Token token;
+  private final Tokens tokens;
   private final AuditLog audit;
   private final ClusterWatch watch;
   private final Probes probes;
@@ -78,10 +92,10 @@ final class Routes {
   /** The files of the page, by their paths. */
   private final Map<String, Response> files;
 
-  Routes(Node node, RequestGuard guard, Token token, ClusterWatch watch) throws IOException {
+  Routes(Node node, RequestGuard guard, Tokens tokens, ClusterWatch watch) throws IOException {
     this.node = node;
     this.guard = guard;
-    this.token = token;
+    this.tokens = tokens;
     this.audit = new AuditLog(node.self().nodeId(), System::nanoTime);
     this.watch = watch;
     this.probes = new Probes(node);
@@ -118,19 +132,36 @@ final class Routes {
 
   /** Whether a request may bring the files of a state. Only a caller with the token may. */
   boolean mayBeLarge(HttpRequest request) {
-    return request.uri().equals(IMPORT) && token.check(request.headers()) == Token.Given.RIGHT;
+    return request.uri().equals(IMPORT) && tokens.check(request.headers()) == Given.FULL;
   }
 
-  /** Returns the answer to a request. The future never fails. */
-  CompletableFuture<Response> answer(FullHttpRequest request, String caller) {
-    Token.Given given = token.check(request.headers());
+  /**
+   * Returns the answer to a request. The future never fails, and completes on the server's thread.
+   */
+  CompletableFuture<Response> answer(FullHttpRequest request, String caller, Executor thread) {
+    Given given = tokens.check(request.headers());
+    HttpHeaders headers = request.headers();
+    String uri = request.uri();
     UnaryOperator<String> exceptions =
-        given == Token.Given.RIGHT ? MachineExceptions::show : MachineExceptions::hide;
-    return answer(request, caller, given).thenApply(response -> response.withTexts(exceptions));
+        given == Given.FULL ? MachineExceptions::show : MachineExceptions::hide;
+    return answer(request, caller, given)
+        .thenApplyAsync(
+            response ->
+                isRevoked(given, headers)
+                    ? refusal(
+                        uri,
+                        UNAUTHORIZED,
+                        "The token was replaced or deleted while the request ran. A change may have"
+                            + " taken effect.")
+                    : response.withTexts(exceptions),
+            thread);
   }
 
-  private CompletableFuture<Response> answer(
-      FullHttpRequest request, String caller, Token.Given given) {
+  private boolean isRevoked(Given given, HttpHeaders headers) {
+    return (given == Given.FULL || given == Given.READ_ONLY) && tokens.check(headers) != given;
+  }
+
+  private CompletableFuture<Response> answer(FullHttpRequest request, String caller, Given given) {
     try {
       return route(request, caller, given).exceptionally(Routes::failed);
     } catch (IllegalArgumentException malformed) {
@@ -150,17 +181,19 @@ final class Routes {
     return CompletableFuture.completedFuture(response);
   }
 
-  /** Refuses a request, with JSON at the addresses whose answers are JSON. */
   private static CompletableFuture<Response> refuse(
       FullHttpRequest request, HttpResponseStatus status, String reason) {
-    boolean isJson =
-        Stream.of(OPERATIONS, BACKUP, IMPORT, EVENTS, LEADERS, HOLDERS)
-            .anyMatch(request.uri()::startsWith);
-    return done(isJson ? Response.error(status, reason) : Response.text(status, reason));
+    return done(refusal(request.uri(), status, reason));
   }
 
-  private CompletableFuture<Response> route(
-      FullHttpRequest request, String caller, Token.Given given) {
+  /** Returns a refusal, in JSON at the addresses whose answers are JSON. */
+  private static Response refusal(String uri, HttpResponseStatus status, String reason) {
+    boolean isJson =
+        Stream.of(OPERATIONS, BACKUP, IMPORT, EVENTS, LEADERS, HOLDERS).anyMatch(uri::startsWith);
+    return isJson ? Response.error(status, reason) : Response.text(status, reason);
+  }
+
+  private CompletableFuture<Response> route(FullHttpRequest request, String caller, Given given) {
     Optional<String> wrongHost = guard.hostRefusal(request.headers());
     if (wrongHost.isPresent() && !request.uri().equals(DISPUTES)) {
       return refuse(request, MISDIRECTED_REQUEST, wrongHost.get());
@@ -196,16 +229,21 @@ final class Routes {
     if (otherSite.isPresent()) {
       return refuse(request, FORBIDDEN, otherSite.get());
     }
-    if (isAction && !token.exists()) {
+    if (isAction && !tokens.allowsActions()) {
       return refuse(
           request, FORBIDDEN, "Actions are off, because this server was started without a token.");
     }
-    if (given == Token.Given.WRONG || (isAction && given == Token.Given.NONE)) {
+    boolean isAllowed =
+        isAction ? given == Given.FULL : tokens.mayRead(given) || OPEN.contains(path);
+    if (given == Given.WRONG || !isAllowed) {
       audit.wrongToken(caller, query);
-      if (isAction) {
-        return refuse(request, UNAUTHORIZED, "The token is missing or wrong.");
-      }
-    } else if (isAction) {
+    }
+    if (!isAllowed) {
+      return given == Given.READ_ONLY
+          ? refuse(request, FORBIDDEN, "This token can only read. Use the token for actions.")
+          : refuse(request, UNAUTHORIZED, "The token is missing or wrong.");
+    }
+    if (isAction) {
       audit.action(caller, query);
     }
     if (operation != null && request.content().isReadable()) {
@@ -218,15 +256,15 @@ final class Routes {
     if (operation != null) {
       return operations.run(operation, parameters);
     }
-    return isAction ? act(path, parameters) : read(path, parameters);
+    return isAction ? act(path, parameters) : read(path, parameters, given);
   }
 
-  private CompletableFuture<Response> read(String path, Parameters parameters) {
+  private CompletableFuture<Response> read(String path, Parameters parameters, Given given) {
     return switch (path) {
-      case "/health/live" -> probes.live();
-      case "/health/ready" -> probes.ready();
-      case "/health/fit" -> probes.fit();
-      case "/health/stoppable" -> probes.stoppable();
+      case "/health/live" -> probe("live", probes.live(), given);
+      case "/health/ready" -> probe("ready", probes.ready(), given);
+      case "/health/fit" -> probe("fit", probes.fit(), given);
+      case "/health/stoppable" -> probe("stoppable", probes.stoppable(), given);
       case DISPUTES -> done(probes.disputes());
       case "/metrics" ->
           done(
@@ -234,13 +272,38 @@ final class Routes {
                   OK,
                   "text/plain; version=0.0.4; charset=utf-8",
                   metrics.scrape().getBytes(StandardCharsets.UTF_8)));
-      case "/state" -> done(Response.json(watch.state(parameters.longNumber("since"))));
+      case "/state" -> done(state(parameters, given));
       case "/groups" -> groups(parameters);
       case "/layout" -> LayoutPage.answer(node, parameters);
       case LEADERS -> HolderRoutes.answer(node, parameters, false);
       case "/operations" -> done(OperationRoutes.table());
       default -> done(notFound());
     };
+  }
+
+  /**
+   * The reasons of a probe name groups and nodes, so a caller that may not read gets the status.
+   */
+  private CompletableFuture<Response> probe(
+      String word, CompletableFuture<Response> result, Given given) {
+    return tokens.mayRead(given)
+        ? result
+        : result
+            .exceptionally(Routes::failed)
+            .thenApply(Response::status)
+            .thenApply(
+                status ->
+                    Response.text(
+                        status,
+                        status.equals(OK)
+                            ? word
+                            : "not " + word + "; a caller with a token gets the reason"));
+  }
+
+  private Response state(Parameters parameters, Given given) {
+    Map<String, Object> state = new LinkedHashMap<>(watch.state(parameters.longNumber("since")));
+    state.put("mayAct", given == Given.FULL);
+    return Response.json(state);
   }
 
   private static Response notFound() {

@@ -106,6 +106,7 @@ let samples = [];
 let start = 0;
 let nodes = [];
 let isManaged = false;
+let mayAct = false;
 
 /** Returns the name of a node. The ids in a managed cluster are random, so it uses the addresses. */
 const nodeName = (id, prefix = "") => (isManaged && nodes.find(node => node.id === id)?.address) || `${prefix}${id}`;
@@ -118,6 +119,7 @@ const charts = [
 
 async function load() {
   const answer = await fetch(`/state?since=${samples.at(-1)?.number ?? 0}`, reading());
+  if (answer.status === 401) askForToken();
   if (!answer.ok) throw new Error(await answer.text());
   const state = await answer.json();
   if (!state.nodes) return;
@@ -135,6 +137,7 @@ async function load() {
 function show(state) {
   document.querySelector("main").hidden = false;
   isManaged = state.managed;
+  mayAct = state.mayAct;
   nodes = state.nodes.sort((a, b) => (isManaged && byName(a.address, b.address)) || a.id - b.id);
   showView();
   text($("groups-title"), isManaged ? "Groups of one node" : "Groups");
@@ -159,8 +162,8 @@ function show(state) {
     $("source").dataset.isSet = true;
   }
   $("off").hidden = state.actions;
-  $("unlock").hidden = !state.actions || token() !== "";
-  $("on").hidden = !state.actions || token() === "";
+  $("unlock").hidden = !state.actions || mayAct;
+  $("on").hidden = !mayAct;
   $("group-actions").hidden = $("on").hidden;
 }
 
@@ -320,11 +323,10 @@ function showGroup(line, group) {
   fill(id, group.groupName ?? `Group ${group.group}`);
   if (!members.firstElementChild) members.append(element("div", "", "", element("div", "members"), element("small", "problem")));
   const [list, problem] = members.firstElementChild.children;
-  const mayAct = token() !== "";
   const focused = [...list.children].indexOf(document.activeElement);
   const ordered = [...group.members].sort((a, b) => byName(nodeName(a), nodeName(b)));
   match(list, ordered, member => `${member}${member === group.master}${mayAct}${isDown(member)}${isWitness(member)}`,
-    member => createMember(group, member, mayAct),
+    member => createMember(group, member),
     (item, member) => { if (member === group.master) item.title = attributesOf(member); });
   // The button of a new master was replaced. Without this, the next tab key would begin at the top.
   if (focused >= 0 && !list.contains(document.activeElement)) list.children[focused]?.focus();
@@ -333,13 +335,13 @@ function showGroup(line, group) {
   fill(lag, count(group.lag));
   fill(waiting, count(group.pending));
   fill(checkpoint, group.checkpoint ? count(group.checkpoint) : "none");
-  showCheckpointButton(checkpoint, group, mayAct);
+  showCheckpointButton(checkpoint, group);
 }
 
 const isDown = member => nodes.some(node => node.id === member && node.state === "MISSING");
 const isWitness = member => nodes.some(node => node.id === member && node.witness);
 
-function createMember(group, member, mayAct) {
+function createMember(group, member) {
   if (isDown(member)) {
     const down = element("span", "down", `${nodeName(member)} ${member === group.master ? "master, " : isWitness(member) ? "witness, " : ""}no answer`);
     down.tabIndex = -1;
@@ -360,7 +362,7 @@ function createMember(group, member, mayAct) {
   return button;
 }
 
-function showCheckpointButton(cell, group, mayAct) {
+function showCheckpointButton(cell, group) {
   const present = cell.querySelector("button");
   if (!mayAct) {
     present?.remove();
@@ -374,11 +376,11 @@ function showCheckpointButton(cell, group, mayAct) {
   }
 }
 
-/* Actions. The token is kept until the tab is closed. */
+/* Tokens and actions. The token is kept until the tab is closed. */
 
 const token = () => sessionStorage.getItem("token") ?? "";
 
-/** Returns the options of a request that only reads. With the token, its answer has the messages of exceptions. */
+/** Returns the options of a request that only reads. With the token for actions, its answer has the messages of exceptions. */
 const reading = () => ({ signal: AbortSignal.timeout(5000), headers: token() === "" ? {} : { Authorization: `Bearer ${token()}` } });
 let messageTimer = 0;
 
@@ -407,20 +409,37 @@ async function act(name, parameters = {}, success = "") {
   await refresh();
 }
 
-$("unlock").addEventListener("submit", async event => {
-  event.preventDefault();
-  try {
-    const secret = $("token").value.trim();
-    const answer = await fetch("/actions/check", { method: "POST", headers: { Authorization: `Bearer ${secret}` } });
-    if (!answer.ok) return tell((await answer.text()).trim());
-    sessionStorage.setItem("token", secret);
-    $("token").value = "";
-    await refresh();
-    $("lock").focus();
-  } catch (failure) {
-    tell(`This node does not answer: ${failure.message}`);
-  }
-});
+/** Shows only the form for a token. A reload removes the data that an earlier token has fetched. */
+function askForToken() {
+  sessionStorage.removeItem("token");
+  if (start !== 0) return location.reload();
+  $("sign-in").hidden = false;
+  $("any-token").focus();
+  text($("seen"), "This admin port needs a token: the one that can only read, or the one for actions.");
+}
+
+/** Makes a form keep its token, if the server accepts a request with it. */
+function acceptToken(form, method, address, afterwards) {
+  form.addEventListener("submit", async event => {
+    event.preventDefault();
+    try {
+      const input = form.querySelector("input");
+      const secret = input.value.trim();
+      const answer = await fetch(address, { method, headers: { Authorization: `Bearer ${secret}` } });
+      if (!answer.ok) return tell((await answer.text()).trim());
+      sessionStorage.setItem("token", secret);
+      input.value = "";
+      $("sign-in").hidden = true;
+      await refresh();
+      afterwards.focus();
+    } catch (failure) {
+      tell(`This node does not answer: ${failure.message}`);
+    }
+  });
+}
+
+acceptToken($("sign-in"), "GET", "/state?since=0", $("menu").firstElementChild);
+acceptToken($("unlock"), "POST", "/actions/check", $("lock"));
 $("lock").addEventListener("click", async () => {
   sessionStorage.removeItem("token");
   await refresh();
@@ -497,6 +516,7 @@ window.addEventListener("hashchange", () => {
 let lastAnswer = 0;
 
 async function refresh() {
+  if (!$("sign-in").hidden) return;
   try {
     await load();
     if (nodes.length) await loadView();
@@ -506,7 +526,7 @@ async function refresh() {
     text($("live"), "Live");
   } catch (failure) {
     $("live").className = "badge bad";
-    text($("live"), lastAnswer ? `No answer since ${new Date(lastAnswer).toLocaleTimeString()}` : "No answer");
+    text($("live"), !$("sign-in").hidden ? "No token" : lastAnswer ? `No answer since ${new Date(lastAnswer).toLocaleTimeString()}` : "No answer");
     $("live").title = failure.message;
   }
 }

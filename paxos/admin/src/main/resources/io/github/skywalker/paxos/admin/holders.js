@@ -7,11 +7,10 @@ let holdersRequest = 0;
 
 async function loadHolders() {
   const present = ++holdersRequest;
-  const withLocks = token() !== "";
   const signal = AbortSignal.timeout(5000);
-  let answer = withLocks && await fetch("/holders", { method: "POST", headers: { Authorization: `Bearer ${token()}` }, signal });
+  let answer = mayAct && await fetch("/holders", { method: "POST", headers: { Authorization: `Bearer ${token()}` }, signal });
   const hasLocks = answer && answer.ok; // The token may have changed since it was entered.
-  if (!hasLocks) answer = await fetch("/leaders", { signal });
+  if (!hasLocks) answer = await fetch("/leaders", reading());
   if (!answer.ok) throw new Error(await answer.text());
   const { groups, holders, missing, notes } = await answer.json();
   if (present !== holdersRequest) return;

@@ -13,6 +13,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.util.FreePorts;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,7 +96,11 @@ final class AdminPageTest {
   }
 
   private String open(Node node) throws Exception {
-    AdminServer server = AdminServer.start(node, AdminOptions.onLoopback(0).withToken(TOKEN));
+    return open(node, AdminOptions.onLoopback(0).withToken(TOKEN));
+  }
+
+  private String open(Node node, AdminOptions options) throws Exception {
+    AdminServer server = AdminServer.start(node, options);
     resources.add(server);
     String address = "http://127.0.0.1:" + server.address().getPort() + "/";
     browser.setScreen(1280, 900, false, false);
@@ -245,6 +250,44 @@ final class AdminPageTest {
         LocalReplica.of(nodes.get(0), 0).membership().contains(3),
         browser.run("return " + textOf("result")));
     picture("8-operations", 1280, 2600);
+  }
+
+  @Test
+  void aProtectedPageWorksWithEitherTokenUntilThatIsDeleted() throws Exception {
+    String readToken = "the-token-for-viewers";
+    Path file = Files.writeString(directory.resolve("read-token"), readToken);
+    open(nodes.get(0), AdminOptions.onLoopback(0).withToken(TOKEN).withReadTokenFile(file));
+    awaitSignIn();
+    picture("10-sign-in", 1280, 400);
+    browser.type("a-wrong-token" + ENTER);
+    browser.await(textOf("message") + " === 'The token is missing or wrong.'");
+
+    browser.run("$('any-token').value = ''");
+    browser.type(readToken + ENTER);
+    awaitHealthy();
+    browser.show("groups");
+    browser.await("document.querySelectorAll('#groups tbody tr').length === 20");
+    assertEquals("0", browser.run("return document.querySelectorAll('#groups button').length"));
+    browser.show("operations");
+    browser.await("$('operation').options.length > 0");
+    submit("check-stop", "id", "2");
+    browser.await(textOf("result") + " === 'Node 2 can be stopped.'");
+    browser.run("$('token').value = '" + readToken + "'; $('unlock').requestSubmit()");
+    browser.await(textOf("message") + ".startsWith('This token can only read.')");
+
+    Files.delete(file);
+    awaitSignIn();
+    browser.type(TOKEN + ENTER);
+    browser.await("$('lock').checkVisibility()");
+    browser.show("groups");
+    browser.await("document.querySelectorAll('#groups button').length > 0");
+    browser.run("$('lock').click()");
+    awaitSignIn();
+  }
+
+  private void awaitSignIn() throws Exception {
+    browser.await("document.activeElement?.id === 'any-token'");
+    assertEquals("false", browser.run("return document.body.textContent.includes('shop')"));
   }
 
   private void submit(String operation, String parameter, String value) throws Exception {

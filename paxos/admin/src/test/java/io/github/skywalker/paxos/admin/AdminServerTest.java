@@ -10,11 +10,17 @@ import com.google.gson.JsonParser;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.api.TestAuthority;
+import io.github.skywalker.api.TlsFiles;
+import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.paxos.operations.Operation;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.LogLines;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -23,16 +29,26 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.cert.Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -46,6 +62,9 @@ final class AdminServerTest {
 
   private static final String TOKEN = "0123456789abcdef";
   private static final String WITH_TOKEN = "Authorization: Bearer " + TOKEN;
+
+  private static final String READ_TOKEN = "the-token-for-viewers";
+  private static final String WITH_READ_TOKEN = "Authorization: Bearer " + READ_TOKEN;
 
   @TempDir Path directory;
   private Node node;
@@ -348,7 +367,6 @@ final class AdminServerTest {
     server = AdminServer.start(node, AdminOptions.onLoopback(0).withTokenFile(file));
     String withNext = "Authorization: Bearer the-second-token-1";
     try (LogLines audit = new LogLines("io.github.skywalker.audit")) {
-      Files.writeString(file, "");
       assertStatus(200, request("POST /actions/check", "Host: localhost", WITH_TOKEN));
       Files.writeString(file, "\uFEFFthe-second-token-1\r\n");
       assertStatus(401, request("POST /backup/content", "Host: localhost", WITH_TOKEN));
@@ -358,6 +376,161 @@ final class AdminServerTest {
       assertEquals(1, audit.count("127.0.0.1 has a missing or wrong token for /backup/content"));
       assertEquals(1, audit.count("127.0.0.1 requests /operations/share-masters"));
       assertEquals(3, audit.count());
+    }
+  }
+
+  private void restart(AdminOptions options) throws IOException {
+    server.close();
+    server = AdminServer.start(node, options);
+  }
+
+  @Test
+  void aProtectedPortTellsACallerWithoutATokenOnlyTheStatusOfProbes() throws Exception {
+    restart(AdminOptions.onLoopback(0).withToken(TOKEN).withReadToken(READ_TOKEN));
+    node.propose(5, NodeProcess.FATAL.getBytes(StandardCharsets.UTF_8)).get(30, TimeUnit.SECONDS);
+
+    assertTrue(
+        awaitUnavailable("/health/ready")
+            .endsWith("\r\nnot ready; a caller with a token gets the reason\n"));
+    assertTrue(
+        get("/health/stoppable")
+            .endsWith("\r\nnot stoppable; a caller with a token gets the reason\n"));
+    for (String open : List.of("/health/live", "/health/fit", "/operations", "/", "/admin.js")) {
+      assertStatus(200, get(open));
+    }
+    assertTrue(request("GET /health/disputes", "Host: kubernetes").endsWith("\r\n0\n"));
+    String reason = request("GET /health/ready", "Host: localhost", WITH_READ_TOKEN);
+    assertTrue(reason.contains("group 5: halted") && !reason.contains("fail with"), reason);
+
+    List<String> reads =
+        new ArrayList<>(
+            List.of(
+                "/state",
+                "/groups",
+                "/layout",
+                "/leaders",
+                "/metrics",
+                "/%6detrics",
+                "/health/live/../../metrics"));
+    Operations.ALL.stream()
+        .filter(Operation::isReadOnly)
+        .forEach(each -> reads.add("/operations/" + each.name()));
+    for (String path : reads) {
+      assertStatus(401, get(path));
+      assertStatus(401, request("GET " + path, "Host: localhost", "Authorization: Bearer wrong"));
+    }
+  }
+
+  @Test
+  void theReadTokenAllowsReadsAndNoAction() throws Exception {
+    restart(AdminOptions.onLoopback(0).withToken(TOKEN).withReadToken(READ_TOKEN));
+    for (String path : List.of("/state", "/metrics", "/operations/status")) {
+      assertStatus(200, request("GET " + path, "Host: localhost", WITH_READ_TOKEN));
+      assertStatus(200, request("GET " + path, "Host: localhost", WITH_TOKEN));
+    }
+
+    List<String> actions =
+        new ArrayList<>(
+            List.of(
+                "/actions/check", "/backup/content", "/import/step", "/feed/events", "/holders"));
+    Operations.ALL.stream()
+        .filter(each -> !each.isReadOnly())
+        .forEach(each -> actions.add("/operations/" + each.name()));
+    for (String path : actions) {
+      String answer = request("POST " + path, "Host: localhost", WITH_READ_TOKEN);
+      assertStatus(403, answer);
+      assertTrue(answer.contains("This token can only read"), answer);
+    }
+  }
+
+  @Test
+  void aRequestInProgressGetsNoResultAfterItsTokenWasDeleted() throws Exception {
+    Path file = Files.writeString(directory.resolve("token"), TOKEN);
+    AdminOptions options = AdminOptions.onLoopback(0).withTokenFile(file);
+    var request =
+        new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/backup/content");
+    request.headers().set("Host", "localhost").set("Authorization", "Bearer " + TOKEN);
+    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    try {
+      Routes routes =
+          new Routes(
+              node,
+              new RequestGuard(options, "localhost"),
+              new Tokens(options),
+              new ClusterWatch(node, true, timer));
+      assertEquals(200, routes.answer(request, "test", Runnable::run).get().status().code());
+
+      BlockingQueue<Runnable> thread = new LinkedBlockingQueue<>();
+      CompletableFuture<Response> answer = routes.answer(request, "test", thread::add);
+      Files.delete(file);
+      thread.take().run();
+      assertEquals(401, answer.get().status().code());
+    } finally {
+      timer.shutdownNow();
+    }
+  }
+
+  private SSLSocket connect(SSLContext tls) throws IOException {
+    SSLSocket socket =
+        (SSLSocket)
+            tls.getSocketFactory()
+                .createSocket(server.address().getAddress(), server.address().getPort());
+    socket.setSoTimeout(30_000);
+    socket.startHandshake();
+    return socket;
+  }
+
+  /** Returns the certificate of a new connection; null if the server refuses the connection. */
+  private @Nullable Certificate presented(SSLContext tls) {
+    try (SSLSocket socket = connect(tls)) {
+      return socket.getSession().getPeerCertificates()[0];
+    } catch (IOException refused) {
+      return null;
+    }
+  }
+
+  private static boolean answers(Socket socket) {
+    try {
+      socket
+          .getOutputStream()
+          .write(
+              "GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n"
+                  .getBytes(StandardCharsets.US_ASCII));
+      return socket.getInputStream().read() >= 0;
+    } catch (IOException closed) {
+      return false;
+    }
+  }
+
+  @Test
+  void aReplacedCertificateEndsItsConnectionsAndAnExpiredOneServesNobody() throws Exception {
+    TestAuthority authority = new TestAuthority("shop");
+    Path folder = directory.resolve("tls");
+    TlsOptions files = authority.issueNode(folder, "shop", 1);
+    SSLContext tls = TlsFiles.read(files).context();
+    restart(AdminOptions.onLoopback(0).withTls(files));
+
+    try (SSLSocket open = connect(tls)) {
+      Certificate next = TlsFiles.read(authority.issueNode(folder, "shop", 1)).certificate();
+      Await.seconds(30).until(() -> next.equals(presented(tls)));
+      assertFalse(answers(open));
+    }
+
+    try (LogLines log = new LogLines(PortCertificate.class.getName())) {
+      Instant now = Instant.now();
+      authority.issue(
+          folder, List.of("skywalker://shop/node"), now.minusSeconds(600), now.minusSeconds(60));
+      Await.seconds(30).until(() -> log.count("refuses all callers") == 1);
+    }
+    try (Socket plain = new Socket(server.address().getAddress(), server.address().getPort())) {
+      plain.setSoTimeout(5_000); // Less than the time that the server waits for a request.
+      assertEquals(-1, plain.getInputStream().read());
+    }
+
+    authority.issueNode(folder, "shop", 1);
+    Await.seconds(30).until(() -> presented(tls) != null);
+    try (SSLSocket renewed = connect(tls)) {
+      assertTrue(answers(renewed));
     }
   }
 

@@ -35,8 +35,8 @@ public final class AdminAccess implements Transport {
       paramLabel = "FILE",
       defaultValue = "${env:SKYWALKER_ADMIN_TOKEN_FILE}",
       description =
-          "file with the token in its first line, for changes, backups, events and the messages of"
-              + " exceptions; default: the variable SKYWALKER_ADMIN_TOKEN_FILE")
+          "file with a token of the admin port in its first line; the read token is enough for"
+              + " reports; default: the variable SKYWALKER_ADMIN_TOKEN_FILE")
   private @Nullable Path tokenFile;
 
   @Option(

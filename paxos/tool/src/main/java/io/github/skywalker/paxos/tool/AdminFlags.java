@@ -18,6 +18,7 @@ public final class AdminFlags {
 
   private static final String PORT = "--admin-port";
   private static final String TOKEN_FILE = "--admin-token-file";
+  private static final String READ_TOKEN_FILE = "--admin-read-token-file";
   private static final String HOST_NAMES = "--admin-host-names";
 
   @Option(
@@ -35,6 +36,15 @@ public final class AdminFlags {
           "file with the token that changes and backups through the admin port require, in its"
               + " first line; default: no actions")
   private @Nullable Path tokenFile;
+
+  @Option(
+      names = READ_TOKEN_FILE,
+      paramLabel = "FILE",
+      description =
+          "file with a token that can only read, for Prometheus and viewers of the page; default:"
+              + " on loopback all callers may read, and elsewhere only those with the token for"
+              + " changes")
+  private @Nullable Path readTokenFile;
 
   @Option(
       names = HOST_NAMES,
@@ -61,7 +71,7 @@ public final class AdminFlags {
    * @param tls the files of the node; null if it has none
    * @throws IllegalArgumentException if the port is malformed, or a token file or host names are
    *     given without a port
-   * @throws IOException if the file with the token is unusable
+   * @throws IOException if a file with a token is unusable
    */
   public Supplier<Optional<AdminOptions>> options(String ownHost, @Nullable TlsOptions tls)
       throws IOException {
@@ -72,6 +82,9 @@ public final class AdminFlags {
     if (port == null) {
       if (tokenFile != null) {
         throw new IllegalArgumentException(TOKEN_FILE + " needs " + PORT);
+      }
+      if (readTokenFile != null) {
+        throw new IllegalArgumentException(READ_TOKEN_FILE + " needs " + PORT);
       }
       if (!hostNames.isEmpty()) {
         throw new IllegalArgumentException(HOST_NAMES + " needs " + PORT);
@@ -85,7 +98,8 @@ public final class AdminFlags {
         address.host().equals(ownHost)
             ? AdminOptions.onLoopback(0)
             : AdminOptions.at(resolved.get());
-    AdminOptions checked = tokenFile == null ? plain : plain.withTokenFile(tokenFile);
+    AdminOptions acting = tokenFile == null ? plain : plain.withTokenFile(tokenFile);
+    AdminOptions checked = readTokenFile == null ? acting : acting.withReadTokenFile(readTokenFile);
     return () ->
         Optional.of(
             new AdminOptions(
@@ -93,7 +107,9 @@ public final class AdminFlags {
                 checked.token(),
                 Set.copyOf(hostNames),
                 usesTls ? tls : null,
-                checked.tokenFile()));
+                checked.tokenFile(),
+                checked.readToken(),
+                checked.readTokenFile()));
   }
 
   private static Address parse(String text) {

@@ -101,7 +101,7 @@ final class ImportCommand implements Callable<Integer> {
       throw new IOException(
           "The admin port refuses the import (HTTP status "
               + check.statusCode()
-              + "). It needs a token: name its file with --admin-token-file.");
+              + "). It needs the token for actions: name its file with --admin-token-file.");
     }
     client.stayWith(check);
     return GroupImport.through(

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** Runs the command in this process, against real nodes with an admin port. */
 @Tag("extended")
@@ -270,6 +271,23 @@ class MainTest {
 
     expect(2, recover + " --data " + survivor.resolve("new"), "--data lies within");
     expect(1, recover + " --data " + directory.resolve("new"), "contain no group");
+  }
+
+  @Test
+  void theReadTokenIsEnoughForReportsButNotForChanges() throws Exception {
+    start(1);
+    Path file = Files.writeString(directory.resolve("read-token"), "the-token-for-viewers");
+    AdminFlags flags = new AdminFlags();
+    new CommandLine(flags)
+        .parseArgs("--admin-port=" + FreePorts.find(), "--admin-read-token-file=" + file);
+    serve(flags.options("db1", null).get().orElseThrow());
+    access.set(
+        1, access.get(1) + ",127.0.0.1:" + FreePorts.find()); // The tool probes all but the last.
+
+    expect(1, "formats", "The token is missing or wrong. Name its file with --admin-token-file.");
+    expect(0, "formats --admin-token-file " + file, "finalized");
+    expect(1, "share-masters --admin-token-file " + file, "This token can only read.");
+    expect(0, "formats --admin-token-file " + directory.resolve("token"), "finalized");
   }
 
   @Test

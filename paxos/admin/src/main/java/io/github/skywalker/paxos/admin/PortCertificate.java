@@ -1,0 +1,69 @@
+package io.github.skywalker.paxos.admin;
+
+import io.github.skywalker.api.TlsFiles;
+import io.netty.channel.Channel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Objects;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The certificate of the server, which follows its files. A connection ends when its certificate is
+ * replaced or expires. Thread: the one of the server.
+ */
+final class PortCertificate {
+  private static final Logger log = LoggerFactory.getLogger(PortCertificate.class);
+
+  /** The time between two calls of {@link #refresh}. */
+  static final long REFRESH_SECONDS = 2;
+
+  private final TlsFiles files;
+  private final ChannelGroup connections;
+  private @Nullable String loggedProblem;
+
+  PortCertificate(TlsFiles files, ChannelGroup connections) {
+    this.files = files;
+    this.connections = connections;
+  }
+
+  /** Encrypts a new connection, or closes it if the certificate has expired. */
+  void encrypt(Channel connection) {
+    if (hasExpired()) {
+      var unused = connection.close();
+      return;
+    }
+    SSLEngine engine = files.engine(false);
+    engine.setNeedClientAuth(false);
+    connection.pipeline().addFirst(new SslHandler(engine));
+  }
+
+  void refresh() {
+    X509Certificate before = files.certificate();
+    String problem = null;
+    try {
+      files.refresh();
+    } catch (IOException invalid) {
+      problem = "keeps its previous certificate: " + invalid.getMessage();
+    }
+    if (hasExpired()) {
+      problem = "refuses all callers: " + files.expiryWarning(Instant.now()).orElse("");
+    }
+    if (problem != null && !Objects.equals(problem, loggedProblem)) {
+      log.warn("The admin port {}", problem);
+    }
+    loggedProblem = problem;
+    if (hasExpired() || !files.certificate().equals(before)) {
+      var unused = connections.close();
+    }
+  }
+
+  private boolean hasExpired() {
+    return Instant.now().isAfter(files.expiry());
+  }
+}
