@@ -50,6 +50,10 @@
     <dependency>
       <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-util</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-util</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

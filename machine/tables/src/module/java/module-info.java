@@ -4,6 +4,7 @@ module io.github.skywalker.machine.tables {
   requires transitive io.github.skywalker.api.records;
   requires transitive io.github.skywalker.api.typed;
   requires com.google.common;
+  requires io.github.skywalker.util;
   requires org.slf4j;
   requires static io.github.skywalker.machine.rocksdb;
   requires static org.jspecify;

@@ -9,6 +9,7 @@ import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.storage.node.NodeMeta;
+import io.github.skywalker.util.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,12 +52,31 @@ public final class DataPaths {
   }
 
   /**
-   * Creates a directory and its missing parents. Accepts a symbolic link to a directory.
+   * Creates a directory and its missing parents, for their owner only. Those that exist keep their
+   * modes. Accepts a symbolic link to a directory.
    *
    * @throws IOException if the path leads through a file, or through a link without a target
    */
   public static void create(Path directory) throws IOException {
     Directories.create(directory);
+  }
+
+  /**
+   * Like {@link #create}, but also makes an existing directory private. Use it for a directory
+   * whose whole content belongs to your program.
+   */
+  public static void createPrivate(Path directory) throws IOException {
+    create(directory);
+    PrivateFiles.restrict(directory);
+  }
+
+  /**
+   * Creates an empty file that only its owner can read, and returns it.
+   *
+   * @throws java.nio.file.FileAlreadyExistsException if it exists
+   */
+  public static Path createFile(Path file) throws IOException {
+    return Files.createFile(file, PrivateFiles.forFile(file));
   }
 
   /** Returns the id of the node that a data directory belongs to; 0 if it belongs to none. */
@@ -96,7 +116,7 @@ public final class DataPaths {
     return Files.exists(directory.resolve(NodeDirectory.CLUSTER));
   }
 
-  /** Replaces a small file atomically and durably. */
+  /** Replaces a small file atomically and durably. Only its owner can read it. */
   public static void write(Path file, byte[] content) throws IOException {
     DurableFiles.write(new FileDisk(), file, content);
   }

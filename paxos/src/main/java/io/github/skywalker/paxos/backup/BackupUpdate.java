@@ -48,6 +48,7 @@ final class BackupUpdate implements Closeable {
     if (!old.clusterName().equals(source.clusterName()) || old.isManaged() != source.isManaged()) {
       throw refusal("it is from another cluster, with the name \"" + old.clusterName() + '"');
     }
+    disk.makePrivate(directory);
     DurableFiles.deleteTreeIfExists(disk, staging);
     deleteAllExcept(old);
     return staging;

@@ -78,6 +78,7 @@ final class TargetDirectory implements Closeable {
   private void begin(boolean isBackup) throws IOException {
     try {
       requireEmpty(disk, path, isBackup); // Another process may have filled it before the lock.
+      disk.makePrivate(path);
       if (isBackup) {
         deleteContent(path);
         disk.open(path.resolve(UNFINISHED)).close();

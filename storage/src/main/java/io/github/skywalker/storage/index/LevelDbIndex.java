@@ -4,6 +4,7 @@ import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.util.Descriptors;
 import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.PrivateFiles;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
@@ -87,7 +88,7 @@ public final class LevelDbIndex implements SegmentIndex {
    */
   public static LevelDbIndex open(Path directory, long reserveBytes) throws IOException {
     long reserve = Math.max(reserveBytes, MIN_RESERVE_BYTES);
-    Files.createDirectories(directory);
+    PrivateFiles.createDirectories(directory);
     long usable = usable(directory);
     if (usable < reserve) {
       log.warn(

@@ -120,6 +120,7 @@ public final class NodeDirectory implements Closeable {
     Closeable lock = lock(disk, directory);
     try {
       NodeMeta meta = load(disk, directory, clusterName, nodeId, fresh);
+      disk.makePrivate(directory);
       long start = IdHash.of(fresh);
 
       NodeDirectory opened = new NodeDirectory(disk, directory, lock, meta, start);

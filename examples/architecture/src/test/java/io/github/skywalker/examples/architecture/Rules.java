@@ -82,7 +82,7 @@ final class Rules {
           entry("client", "api util proto network"),
           entry("machine", "api util proto storage storage.disk" + PROTOBUF),
           entry("machine.rocksdb", "api api.typed org.rocksdb" + GUAVA),
-          entry("machine.tables", "api api.records api.typed machine.rocksdb" + GUAVA),
+          entry("machine.tables", "api api.records api.typed util machine.rocksdb" + GUAVA),
           entry(
               "paxos",
               "api util proto storage storage.disk network machine"

@@ -43,7 +43,7 @@ final class DatabaseFiles {
 
   /** Creates the directory, and deletes the files that a crash has left beside it. */
   void prepare() throws IOException {
-    DataPaths.create(directory);
+    DataPaths.createPrivate(directory);
     delete(sibling(".damaged"));
     delete(sibling(".new"));
     delete(sibling(".links"));
@@ -211,7 +211,8 @@ final class DatabaseFiles {
       delete(Files.move(directory, sibling(".damaged")));
     }
     hasOwnerMark = false;
-    Path next = Files.createDirectory(sibling(".new"));
+    Path next = sibling(".new");
+    DataPaths.create(next);
     if (copied != null) {
       TableFiles.share(copied, next);
     }
@@ -226,8 +227,8 @@ final class DatabaseFiles {
 
   /** Returns a new path for the hard links of a checkpoint. */
   Path newLinks() throws IOException {
-    return Files.createDirectories(sibling(".links"))
-        .resolve(Long.toString(links.incrementAndGet()));
+    DataPaths.create(sibling(".links"));
+    return sibling(".links").resolve(Long.toString(links.incrementAndGet()));
   }
 
   /**
@@ -240,7 +241,7 @@ final class DatabaseFiles {
     hasOwnerMark = false;
     RocksFiles opened;
     try {
-      Files.createDirectories(directory);
+      DataPaths.create(directory);
       opened = load();
     } catch (IOException failure) {
       delete(directory);

@@ -6,6 +6,7 @@ import static com.google.common.base.Preconditions.checkState;
 import com.google.common.io.MoreFiles;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
+import io.github.skywalker.paxos.DataPaths;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,7 +72,13 @@ public final class RocksStateBuilder implements Closeable {
     if (Files.exists(directory) && !MoreFiles.listFiles(directory).isEmpty()) {
       throw new IOException(directory + " is not empty. Delete its files, or name a new directory");
     }
-    this.sorter = new RowSorter(Files.createDirectories(unfinished.resolve("sort")));
+    DataPaths.createPrivate(directory);
+    this.sorter = new RowSorter(created(unfinished.resolve("sort")));
+  }
+
+  private static Path created(Path directory) throws IOException {
+    DataPaths.create(directory);
+    return directory;
   }
 
   /**
@@ -125,8 +132,7 @@ public final class RocksStateBuilder implements Closeable {
         try (StateWriter writer =
             new StateWriter(
                 budget,
-                Files.createDirectories(
-                    shards == 0 ? files : files.resolve(FileSnapshot.DIRECTORY)),
+                created(shards == 0 ? files : files.resolve(FileSnapshot.DIRECTORY)),
                 derivations.get())) {
           sorter.read(group, writer);
           writer.finish();

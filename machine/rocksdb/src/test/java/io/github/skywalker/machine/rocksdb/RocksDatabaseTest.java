@@ -13,6 +13,7 @@ import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.util.Await;
+import io.github.skywalker.util.Modes;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -74,6 +75,21 @@ class RocksDatabaseTest {
     return MoreFiles.listFiles(directory.resolve(Integer.toString(number))).stream()
         .filter(file -> file.toString().endsWith(".sst"))
         .toList();
+  }
+
+  @Test
+  void onlyTheOwnerCanReadANewAnOlderOrAReplacedDatabase() throws IOException {
+    Modes.openToAll(directory);
+    Path files = directory.resolve("0");
+    open(0).close();
+    Modes.assertPrivate(files);
+
+    Modes.openToAll(files);
+    RocksDatabase older = open(0);
+    Modes.assertPrivate(files);
+
+    older.clear().close();
+    Modes.assertPrivate(files);
   }
 
   @Test

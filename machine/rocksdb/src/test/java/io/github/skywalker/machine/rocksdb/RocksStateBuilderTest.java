@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.common.io.MoreFiles;
 import io.github.skywalker.api.Shard;
+import io.github.skywalker.util.Modes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,6 +40,7 @@ class RocksStateBuilderTest {
           IllegalArgumentException.class, () -> builder.put(bytes("c"), new byte[16 << 20]));
       assertFalse(RocksDatabase.isCheckpoint(state));
       builder.finish();
+      Modes.assertPrivate(state);
 
       assertEquals(List.of("k=3", "ka=4", "kb=", "k\u00ff=1"), rowsIn(engine, state));
       assertThrows(IllegalStateException.class, () -> builder.put(bytes("c"), bytes("5")));

@@ -1,6 +1,7 @@
 package io.github.skywalker.machine.tables;
 
 import com.google.common.io.MoreFiles;
+import io.github.skywalker.util.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -30,10 +31,11 @@ final class EntryFile {
   /** Creates the directory for the states of new groups, or checks that it is empty. */
   static void requireEmpty(Path directory) throws IOException {
     if (!Files.exists(directory)) {
-      Files.createDirectories(directory);
+      PrivateFiles.createDirectories(directory);
     } else if (!MoreFiles.listFiles(directory).isEmpty()) {
       throw new IOException(directory + " is not empty. Delete its files, or name a new directory");
     }
+    PrivateFiles.restrict(directory);
   }
 
   /** Creates the directory for the state of a new shard. */
@@ -42,10 +44,12 @@ final class EntryFile {
   }
 
   static void write(EntryTree tree, byte[] digest, Path directory) throws IOException {
+    Path file = directory.resolve(NAME);
     try (DataOutputStream out =
         new DataOutputStream(
             new BufferedOutputStream(
-                Files.newOutputStream(directory.resolve(NAME)), BUFFER_BYTES))) {
+                Files.newOutputStream(Files.createFile(file, PrivateFiles.forFile(file))),
+                BUFFER_BYTES))) {
       out.writeInt(FORMAT);
       List<Entry> page = tree.page(new byte[0], END, false, PAGE_ENTRIES);
       while (!page.isEmpty()) {

@@ -8,6 +8,7 @@ import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
 import io.github.skywalker.machine.tables.Scripted.RowKey;
+import io.github.skywalker.util.Modes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -81,6 +82,8 @@ class TableStateBuilderTest {
         state.finish();
       }
     }
+    Modes.assertPrivate(inMemory);
+    Modes.assertPrivate(onRocks);
     assertThrows(IOException.class, () -> TableStateBuilder.inMemory(inMemory));
     try (BothStores stores = new BothStores(directory)) {
       stores.run(machine -> machine.append("not in the built state"));

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.tool;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.DataPaths;
 import io.github.skywalker.paxos.operations.Names;
 import io.github.skywalker.paxos.operations.NodeProgress;
 import io.github.skywalker.paxos.operations.Operation;
@@ -15,7 +16,6 @@ import java.io.PrintWriter;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
@@ -221,8 +221,7 @@ public final class OperationRunner {
 
   private static void save(Row row, Path file) throws IOException {
     try {
-      Files.write(
-          file, Base64.getDecoder().decode(row.text("base64")), StandardOpenOption.CREATE_NEW);
+      Files.write(DataPaths.createFile(file), Base64.getDecoder().decode(row.text("base64")));
     } catch (FileAlreadyExistsException exists) {
       throw new IOException(file + " exists. Name a new file.", exists);
     } catch (IOException failed) {

@@ -22,6 +22,7 @@ import io.github.skywalker.paxos.ManagedCluster;
 import io.github.skywalker.paxos.admin.AdminOptions;
 import io.github.skywalker.paxos.admin.AdminServer;
 import io.github.skywalker.util.Await;
+import io.github.skywalker.util.Modes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -142,6 +143,7 @@ class ManagedCommandsTest {
     Path file = directory.resolve("command.bin");
     expect(0, "save-command " + words + " --out " + file, "has the 8 bytes");
     assertArrayEquals(command, Files.readAllBytes(file));
+    Modes.assertPrivate(file);
     expect(1, "save-command " + words + " --out " + file, "exists");
     expect(1, "skip-command " + group + " 1 99 --yes", "not the failed command");
     expect(1, "skip-command " + words, "will ever execute");

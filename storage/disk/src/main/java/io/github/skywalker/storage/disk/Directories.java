@@ -3,6 +3,7 @@ package io.github.skywalker.storage.disk;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.github.skywalker.util.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -73,13 +74,13 @@ public final class Directories {
   }
 
   /**
-   * Creates a directory and its missing parents. Unlike {@link Files#createDirectories} in early
-   * builds of Java 17, accepts a symbolic link to a directory.
+   * Creates a directory and its missing parents, for their owner only. Unlike {@link
+   * Files#createDirectories} in early builds of Java 17, accepts a symbolic link to a directory.
    */
   public static void create(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       requireNoObstacle(directory.toAbsolutePath());
-      Files.createDirectories(directory);
+      PrivateFiles.createDirectories(directory);
     }
   }
 

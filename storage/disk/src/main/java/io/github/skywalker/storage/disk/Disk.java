@@ -56,6 +56,9 @@ public interface Disk {
   /** Creates a directory and its missing parents. */
   void createDirectories(Path directory) throws IOException;
 
+  /** Keeps an existing directory from other users, if the disk has users. */
+  default void makePrivate(Path directory) throws IOException {}
+
   /**
    * Renames a file or directory atomically. A file replaces an existing file with the new name. A
    * directory needs a new name that does not exist.

@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.github.skywalker.util.Descriptors;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.OperatingSystem;
+import io.github.skywalker.util.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -26,7 +27,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The real file system. Thread: any. */
+/** The real file system. Only the owner can read the files that it creates. Thread: any. */
 public final class FileDisk implements Disk {
 
   /**
@@ -119,6 +120,11 @@ public final class FileDisk implements Disk {
   @Override
   public void createDirectories(Path directory) throws IOException {
     Directories.create(directory);
+  }
+
+  @Override
+  public void makePrivate(Path directory) throws IOException {
+    PrivateFiles.restrict(directory);
   }
 
   @Override

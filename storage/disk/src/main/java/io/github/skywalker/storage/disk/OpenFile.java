@@ -6,6 +6,7 @@ import io.github.skywalker.util.Descriptors;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.OperatingSystem;
+import io.github.skywalker.util.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
@@ -96,7 +97,8 @@ final class OpenFile implements Disk.DiskFile {
 
   private static AsynchronousFileChannel open(Path path, OpenOption... options) throws IOException {
     try {
-      return AsynchronousFileChannel.open(path, Set.of(options), EXECUTOR);
+      return AsynchronousFileChannel.open(
+          path, Set.of(options), EXECUTOR, PrivateFiles.forFile(path));
     } catch (IOException e) {
       throw Descriptors.explain(path, e);
     }

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.service.cluster;
 
 import io.github.skywalker.examples.service.net.Addresses;
+import io.github.skywalker.paxos.DataPaths;
 import io.github.skywalker.paxos.tool.AdminFlags;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -8,7 +9,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
@@ -63,13 +63,8 @@ public final class AdminPages {
   private void createToken() throws IOException {
     byte[] random = new byte[TOKEN_BYTES];
     new SecureRandom().nextBytes(random);
-    boolean hasOwners = tokenFile.getFileSystem().supportedFileAttributeViews().contains("posix");
-    if (hasOwners) {
-      Files.createFile(
-          tokenFile,
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    }
-    Files.writeString(tokenFile, HexFormat.of().formatHex(random) + System.lineSeparator());
+    Files.writeString(
+        DataPaths.createFile(tokenFile), HexFormat.of().formatHex(random) + System.lineSeparator());
   }
 
   /** Returns the command line options for the page of a node; none if it has no page. */

@@ -2,6 +2,7 @@ package io.github.skywalker.examples.service.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.skywalker.paxos.DataPaths;
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.io.PrintWriter;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -187,10 +187,8 @@ public final class ShellLoop {
   }
 
   private static void createPrivately(Path file) throws IOException {
-    if (!Files.exists(file)
-        && file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      Files.createFile(
-          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    if (!Files.exists(file)) {
+      DataPaths.createFile(file);
     }
   }
 
