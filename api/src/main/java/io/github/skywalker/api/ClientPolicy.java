@@ -1,9 +1,12 @@
 package io.github.skywalker.api;
 
+import java.util.Objects;
+import java.util.function.BiPredicate;
+
 /**
  * Decides which client may do what in which group. Set it with {@link
- * ManagedOptions.Builder#clientPolicy} on every node that accepts clients. {@link PrefixPolicy} is
- * a ready one. This policy gives each client the group with its own name:
+ * ManagedOptions.Builder#clientPolicy} on every node. {@link PrefixPolicy} is a ready one. This
+ * policy gives each client the group with its own name:
  *
  * <pre>{@code
  * managed.clientPolicy((client, action, group) -> !client.isEmpty() && group.equals(client));
@@ -12,10 +15,10 @@ package io.github.skywalker.api;
  * <p>The node to which a client is connected asks for each request, and about once a second for
  * each subscription. So the answers may change at any time. A subscription to a type finds a group
  * that it may follow from now on within about ten seconds. A refused request has no effect, and
- * ends with {@link Status#CONFLICT}. Calls on a {@link Node}, and messages between groups, are not
- * checked.
+ * ends with {@link Status#CONFLICT}. Calls on a {@link Node} are not checked. Messages between
+ * groups need {@link #allowsMessage}.
  *
- * <p>Thread: the threads of the network, several at a time. A call must not block.
+ * <p>Thread: those of the node, several at a time. A call must not block.
  */
 @FunctionalInterface
 public interface ClientPolicy {
@@ -51,4 +54,39 @@ public interface ClientPolicy {
    * @param group the name of a group, which need not exist; or {@link #ALL_GROUPS}
    */
   boolean allows(String client, Action action, String group);
+
+  /**
+   * Returns whether the machine of one group may {@linkplain Effects#send send messages} to another
+   * one. A message lets the clients of its sender act in its target. So by default a group may send
+   * only to itself.
+   *
+   * <p>The master of the sender asks before each delivery. The reply to a refused message is {@link
+   * MessageReply.Outcome#NOT_EXECUTED}, on all replicas and at each replay. An exception counts as
+   * false, and is logged.
+   *
+   * @param target the name of a group, which need not exist
+   */
+  default boolean allowsMessage(String sender, String target) {
+    return sender.equals(target);
+  }
+
+  /**
+   * Returns this policy with further allowed messages.
+   *
+   * @param further gets the names of the sender and of the target
+   */
+  default ClientPolicy withMessages(BiPredicate<String, String> further) {
+    Objects.requireNonNull(further, "further");
+    return new ClientPolicy() {
+      @Override
+      public boolean allows(String client, Action action, String group) {
+        return ClientPolicy.this.allows(client, action, group);
+      }
+
+      @Override
+      public boolean allowsMessage(String sender, String target) {
+        return ClientPolicy.this.allowsMessage(sender, target) || further.test(sender, target);
+      }
+    };
+  }
 }

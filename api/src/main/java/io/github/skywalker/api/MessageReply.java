@@ -24,7 +24,10 @@ public record MessageReply(String target, byte[] command, Outcome outcome, byte[
     /** No group has the name. */
     NO_GROUP(Status.Fate.NEVER),
 
-    /** The target has no machine with a feed, or an operator has skipped the command there. */
+    /**
+     * The target has no machine with a feed, the {@link ClientPolicy} forbids the message, or an
+     * operator has skipped the command there.
+     */
     NOT_EXECUTED(Status.Fate.NEVER),
 
     /** The target was deleted before its reply arrived. It may have executed the command before. */

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * A policy that grants actions by the prefix of a group's name, and refuses everything else.
@@ -17,17 +18,32 @@ import java.util.Set;
  *     .build();
  * }</pre>
  *
- * <p>End each prefix with a separator, because {@code tenant-1} also matches {@code tenant-10}.
- * Immutable.
+ * <p>The prefix {@code tenant-1} covers the group with that name, and those that begin with {@code
+ * tenant-1/}, such as its shards. It covers neither {@code tenant-10} nor {@code tenant-1-eu}. A
+ * prefix that ends with one of the separators {@code / . : - _} covers all names that begin with
+ * it. Immutable.
  */
 public final class PrefixPolicy implements ClientPolicy {
+
+  private static final String SEPARATORS = "/.:-_";
 
   private record Grant(String prefix, Set<Action> actions) {}
 
   private final Map<String, List<Grant>> grants = new HashMap<>();
 
+  /** The clients that may write, by their prefixes. */
+  private final Map<String, List<String>> writers = new HashMap<>();
+
   private PrefixPolicy(Map<String, List<Grant>> byClient) {
-    byClient.forEach((client, own) -> grants.put(client, List.copyOf(own)));
+    byClient.forEach(
+        (client, own) -> {
+          grants.put(client, List.copyOf(own));
+          for (Grant grant : own) {
+            if (grant.actions.contains(Action.WRITE)) {
+              writers.computeIfAbsent(grant.prefix, first -> new ArrayList<>()).add(client);
+            }
+          }
+        });
   }
 
   /** Returns a builder without grants. */
@@ -38,11 +54,31 @@ public final class PrefixPolicy implements ClientPolicy {
   @Override
   public boolean allows(String client, Action action, String group) {
     for (Grant grant : grants.getOrDefault(client, List.of())) {
-      if (grant.actions.contains(action) && group.startsWith(grant.prefix)) {
+      if (grant.actions.contains(action)
+          && group.startsWith(grant.prefix)
+          && isBoundary(group, grant.prefix.length())) {
         return true;
       }
     }
     return false;
+  }
+
+  /** Allows a message if each client that may write in its sender may also write in its target. */
+  @Override
+  public boolean allowsMessage(String sender, String target) {
+    return IntStream.rangeClosed(0, sender.length())
+        .filter(end -> isBoundary(sender, end))
+        .mapToObj(end -> writers.getOrDefault(sender.substring(0, end), List.of()))
+        .flatMap(List::stream)
+        .allMatch(client -> allows(client, Action.WRITE, target));
+  }
+
+  /** Whether the first characters of a name are a prefix that covers it. */
+  private static boolean isBoundary(String name, int end) {
+    return end == 0
+        || end == name.length()
+        || name.charAt(end) == '/'
+        || SEPARATORS.indexOf(name.charAt(end - 1)) >= 0;
   }
 
   /** Collects grants, which add up. Not thread-safe. */
@@ -52,7 +88,7 @@ public final class PrefixPolicy implements ClientPolicy {
     private Builder() {}
 
     /**
-     * Grants actions in all groups whose names begin with a prefix.
+     * Grants actions in all groups that a prefix {@linkplain PrefixPolicy covers}.
      *
      * @param client the name of a client; empty for the clients without a name
      * @param prefix empty for all groups

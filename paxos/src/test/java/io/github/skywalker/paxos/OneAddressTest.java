@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Address;
+import io.github.skywalker.api.ClientPolicy;
 import io.github.skywalker.api.FeedEvent;
 import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.ManagedOptions;
@@ -142,7 +143,7 @@ final class OneAddressTest {
 
   @Test
   void aNodeWithoutAPolicyServesNoRestrictedClient() throws IOException {
-    PrefixPolicy policy = PrefixPolicy.builder().grantAll("", "g").build();
+    ClientPolicy policy = (client, action, group) -> group.startsWith("g");
     start(first -> first.clientPolicy(policy), same -> same);
     assertNotServed("set ManagedOptions.clientPolicy on all nodes");
   }

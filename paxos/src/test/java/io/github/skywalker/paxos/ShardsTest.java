@@ -68,6 +68,8 @@ final class ShardsTest {
   private final List<VirtualClient> clients = new ArrayList<>();
   private ManagedCluster cluster;
   private ClientPolicy policy = (client, action, group) -> true;
+  private final ClientPolicy presentPolicy =
+      (client, action, group) -> policy.allows(client, action, group);
 
   /** Emits each command. The command "COUNT KEY" also sends the key to its shard. */
   private static final class Relay implements StateMachine {
@@ -104,7 +106,7 @@ final class ShardsTest {
                 .clientsMayCreate(TYPE, 20)
                 .clientsMayCreate(RELAY, 20)
                 .clientsMaySubscribe(true)
-                .clientPolicy((client, action, group) -> policy.allows(client, action, group));
+                .clientPolicy(presentPolicy.withMessages((sender, target) -> true));
     cluster.startFirst(3);
   }
 
@@ -574,7 +576,7 @@ final class ShardsTest {
   @Test
   void aPolicyGrantsShardsByTheirPrefixAndHidesOthers() {
     cluster.node(0).shards("secret").create(TYPE, 2, 3).join();
-    policy = PrefixPolicy.builder().grantAll("", NAME + "/").grantAll("", "part/shard-0").build();
+    policy = PrefixPolicy.builder().grantAll("", NAME + "/").grantAll("", "part/shard-0-").build();
     VirtualClient client = connect();
 
     assertEquals(Status.OK, write(created(2), "key"));

@@ -424,7 +424,7 @@ final class AdminServerTest {
   @Test
   void theReadTokenAllowsReadsAndNoAction() throws Exception {
     restart(AdminOptions.onLoopback(0).withToken(TOKEN).withReadToken(READ_TOKEN));
-    for (String path : List.of("/state", "/metrics", "/operations/status")) {
+    for (String path : List.of("/state?since=0", "/metrics", "/operations/status")) {
       assertStatus(200, request("GET " + path, "Host: localhost", WITH_READ_TOKEN));
       assertStatus(200, request("GET " + path, "Host: localhost", WITH_TOKEN));
     }

@@ -13,12 +13,14 @@ import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Lineage;
 import io.github.skywalker.paxos.managed.messages.MessageCalls;
 import io.github.skywalker.paxos.managed.messages.MessageReceiver;
+import io.github.skywalker.paxos.managed.requests.ClientRights;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageAnswer;
 import io.github.skywalker.proto.MessageCall;
 import io.github.skywalker.proto.MessageRange;
 import io.github.skywalker.proto.MessageResult;
+import io.github.skywalker.proto.MessageResult.Outcome;
 import io.github.skywalker.proto.RequiredVersion;
 import io.github.skywalker.proto.SentMessages;
 import io.github.skywalker.proto.StepCause;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers the messages of one group to one name, a batch at a time. Each step follows from the
- * replica and the catalog, and is harmless if it is repeated or late. Rules O5 to O8, O14.
+ * replica and the catalog, and is harmless if it is repeated or late. Rules O5 to O8, O14, O16.
  *
  * <p>Thread: the loop of the heartbeats.
  */
@@ -48,15 +50,13 @@ final class Courier {
   /** The memory of a step or a message, besides commands and outputs. */
   private static final int OVERHEAD_BYTES = 256;
 
-  private static final MessageResult NO_GROUP =
-      MessageResult.newBuilder().setOutcome(MessageResult.Outcome.NO_GROUP).build();
-
   /** A step that has begun, and the most bytes of the messages and results that it holds. */
   record Step(CompletableFuture<?> end, long bytes) {}
 
   private final ClusterView view;
   private final CatalogAccess catalog;
   private final MessageCalls calls;
+  private final ClientRights rights;
   private final Group group;
   private final String target;
   private final Offers offers;
@@ -68,6 +68,7 @@ final class Courier {
       ClusterView view,
       CatalogAccess catalog,
       MessageCalls calls,
+      ClientRights rights,
       Group group,
       String target,
       Offers offers) {
@@ -75,6 +76,7 @@ final class Courier {
     this.view = view;
     this.catalog = catalog;
     this.calls = calls;
+    this.rights = rights;
     this.group = group;
     this.target = target;
   }
@@ -113,7 +115,7 @@ final class Courier {
 
   private @Nullable CompletableFuture<?> begin(CatalogGroup own, SentMessages sent) {
     if (!sent.hasBound()) {
-      return findTarget(sent);
+      return findTarget(own, sent);
     }
     // Read first, since a recovery adds its group first.
     boolean isDeleted = view.catalog().isDeleted(sent.getBound());
@@ -134,10 +136,13 @@ final class Courier {
     return null;
   }
 
-  private CompletableFuture<?> findTarget(SentMessages sent) {
+  private CompletableFuture<?> findTarget(CatalogGroup own, SentMessages sent) {
     long abandoned = Math.min(sent.getAbandoned() - sent.getAnswered(), sent.getWaitingCount());
     if (abandoned > 0) {
-      return answerWithoutGroup(sent, (int) abandoned);
+      return answerWithoutGroup(sent, (int) abandoned, Outcome.NO_GROUP);
+    }
+    if (!rights.allowMessage(own.getName(), target)) {
+      return answerWithoutGroup(sent, sent.getWaitingCount(), Outcome.NOT_EXECUTED);
     }
     CatalogGroup known = view.catalog().group(target);
     if (known != null) {
@@ -149,7 +154,7 @@ final class Courier {
             current ->
                 view.catalog().group(target) != null
                     ? CompletableFuture.completedFuture(null)
-                    : answerWithoutGroup(sent, sent.getWaitingCount()));
+                    : answerWithoutGroup(sent, sent.getWaitingCount(), Outcome.NO_GROUP));
   }
 
   /**
@@ -183,7 +188,10 @@ final class Courier {
                         .setUpTo(sent.getAnswered())
                         .build());
     int version = requiredVersion(sent, 0);
-    MessageCall.Delivery.Builder batch = delivery(own, answered).setRequiredVersion(version);
+    MessageCall.Delivery.Builder batch =
+        delivery(own, answered)
+            .setRequiredVersion(version)
+            .setForbidden(!rights.allowMessage(own.getName(), target));
     for (WaitingMessage message : sent.getWaitingList()) {
       if ((sender != own.getId() && senderOf(own, message) != sender)
           || requiredVersion(sent, batch.getCommandsCount()) != version) {
@@ -253,11 +261,13 @@ final class Courier {
         how);
   }
 
-  private CompletableFuture<Void> answerWithoutGroup(SentMessages sent, int count) {
+  private CompletableFuture<Void> answerWithoutGroup(
+      SentMessages sent, int count, Outcome outcome) {
+    MessageResult result = MessageResult.newBuilder().setOutcome(outcome).build();
     return answer(
         sent,
         0,
-        MessageAnswer.newBuilder().addAllResults(Collections.nCopies(count, NO_GROUP)).build());
+        MessageAnswer.newBuilder().addAllResults(Collections.nCopies(count, result)).build());
   }
 
   /** Proposes the results of the first waiting messages. */

@@ -10,6 +10,7 @@ import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.messages.MessageCalls;
+import io.github.skywalker.paxos.managed.requests.ClientRights;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
 import io.github.skywalker.util.Clock;
@@ -42,6 +43,7 @@ public final class Couriers {
   private final ClusterView view;
   private final CatalogAccess catalog;
   private final MessageCalls calls;
+  private final ClientRights rights;
   private final DeliveryBudget budget;
 
   /** The replicas that have a feed. Thread: management loop. */
@@ -59,6 +61,7 @@ public final class Couriers {
     this.view = view;
     this.catalog = catalog;
     this.calls = calls;
+    this.rights = new ClientRights(resources.options().managed().orElseThrow());
     this.due = view.subscribe("couriers").withoutPeers().list(this::isDue);
     this.budget =
         new DeliveryBudget(
@@ -177,7 +180,7 @@ public final class Couriers {
 
       Run(String target) {
         this.target = target;
-        this.courier = new Courier(view, catalog, calls, group, target, offers);
+        this.courier = new Courier(view, catalog, calls, rights, group, target, offers);
       }
 
       void step() {

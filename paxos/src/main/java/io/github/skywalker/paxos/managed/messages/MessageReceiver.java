@@ -32,12 +32,13 @@ public record MessageReceiver(Group group) {
   /** Executes the messages that are new, and returns the results of the first ones. */
   public CompletableFuture<MessageAnswer> deliver(MessageCall.Delivery delivery) {
     MachineFeed machine = group.applier().machines().feed();
-    boolean hasFeed = machine.machineId() != Entry.TOMBSTONE;
-    if (hasFeed && !machine.isActiveIn(group.view().versions())) {
+    // A refusal also goes through the log, because an earlier delivery may have been allowed.
+    int machineId = delivery.getForbidden() ? Entry.TOMBSTONE : machine.machineId();
+    boolean executes = machineId != Entry.TOMBSTONE;
+    if (executes && !machine.isActiveIn(group.view().versions())) {
       return CompletableFuture.failedFuture(GroupCalls.notActive(group));
     }
-    String tooEarly =
-        hasFeed ? whyTooEarly(machine.machineId(), delivery.getRequiredVersion()) : null;
+    String tooEarly = executes ? whyTooEarly(machineId, delivery.getRequiredVersion()) : null;
     if (tooEarly != null) {
       return CompletableFuture.failedFuture(new NodeException(Status.UNAVAILABLE, tooEarly));
     }
@@ -59,14 +60,13 @@ public record MessageReceiver(Group group) {
     List<FeedStep> steps = new ArrayList<>();
     for (ByteString command : delivery.getCommandsList()) {
       next.setNumber(delivery.getAnswered().getUpTo() + steps.size() + 1)
-          .setCommand(hasFeed ? command : ByteString.EMPTY);
+          .setCommand(executes ? command : ByteString.EMPTY);
       steps.add(step.setDeliver(next).build());
     }
     if (steps.isEmpty()) {
       steps.add(step.setDeliver(next).build());
     }
-    return GroupCalls.propose(group, machine.machineId(), steps)
-        .thenApply(executed -> resultsOf(delivery));
+    return GroupCalls.propose(group, machineId, steps).thenApply(executed -> resultsOf(delivery));
   }
 
   /**

@@ -11,20 +11,22 @@ import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.proto.CatalogGroup;
 import java.util.Arrays;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Asks the {@link ClientPolicy} of a node. Rule Q14. Thread: any. */
-final class ClientRights {
+public final class ClientRights {
   private static final Logger log = LoggerFactory.getLogger(ClientRights.class);
 
   private static final double LOGGED_FAILURES_PER_SECOND = 0.1;
 
   private final @Nullable ClientPolicy policy;
   private final RateLimiter failures = RateLimiter.create(LOGGED_FAILURES_PER_SECOND);
+  private final RateLimiter refusals = RateLimiter.create(LOGGED_FAILURES_PER_SECOND);
 
-  ClientRights(ManagedOptions options) {
+  public ClientRights(ManagedOptions options) {
     this.policy = options.clientPolicy().orElse(null);
   }
 
@@ -54,16 +56,31 @@ final class ClientRights {
   }
 
   boolean allow(Requester from, Action action, String group) {
-    if (policy == null || !from.isClient()) {
-      return true;
+    return !restrict(from)
+        || ask(action, present -> present.allows(from.clientName(), action, group));
+  }
+
+  /** Returns whether one group may send messages to another one, and logs some of the refusals. */
+  public boolean allowMessage(String sender, String target) {
+    boolean isAllowed = ask("a message", present -> present.allowsMessage(sender, target));
+    if (!isAllowed && refusals.tryAcquire()) {
+      log.warn(
+          "The ClientPolicy refuses the messages of \"{}\" to \"{}\". ClientPolicy.withMessages can"
+              + " allow them.",
+          sender,
+          target.replaceAll("\\p{Cc}", "?"));
     }
+    return isAllowed;
+  }
+
+  private boolean ask(Object subject, Predicate<ClientPolicy> question) {
     try {
-      return policy.allows(from.clientName(), action, group);
+      return policy == null || question.test(policy);
     } catch (Exception | AssertionError | LinkageError | StackOverflowError failure) {
       if (failures.tryAcquire()) {
         log.error(
             "The ClientPolicy has failed, so a request for {} is refused.",
-            action,
+            subject,
             printable(failure));
       }
       return false;

@@ -1,6 +1,7 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ClientPolicy;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupType;
@@ -110,10 +111,11 @@ final class ManagedScript {
     if (witnesses.contains(host)) {
       return options.build();
     }
+    ClientPolicy policy =
+        (client, action, group) -> client.equals(ADMIN) || !group.startsWith("forbidden");
     return options
         .clientsMaySubscribe(true)
-        .clientPolicy(
-            (client, action, group) -> client.equals(ADMIN) || !group.startsWith("forbidden"))
+        .clientPolicy(policy.withMessages((sender, target) -> true))
         .groupType(
             TYPE,
             new GroupType() {
