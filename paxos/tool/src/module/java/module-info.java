@@ -10,6 +10,8 @@ module io.github.skywalker.paxos.tool {
   requires io.github.skywalker.storage;
   requires io.github.skywalker.storage.disk;
   requires java.net.http;
+  requires org.bouncycastle.pkix;
+  requires org.bouncycastle.provider;
   requires org.slf4j;
   requires static org.jspecify;
 

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeOptions {
 
+  /** The {@link #clusterName} of nodes and clients that have no other. */
+  public static final String DEFAULT_CLUSTER_NAME = "skywalker";
+
   private static final int DEFAULT_CATCH_UP_PIECE_BYTES = 256 << 10;
   private static final long WITNESS_LOG_BYTES = 4L << 30;
 
@@ -134,10 +137,22 @@ public final class NodeOptions {
    * The name of the cluster. All nodes of a cluster must have the same name, and nodes refuse
    * connections from another cluster.
    *
-   * <p>Default: {@code skywalker}. Set it if several clusters can reach each other.
+   * <p>Default: the {@linkplain TlsOptions#clusterName name in the certificate}, which the node
+   * reads when it starts. Otherwise {@code skywalker}, but only on loopback: a node {@linkplain
+   * #isBeyondLoopback beyond} does not start without a name.
    */
   public String clusterName() {
-    return values.clusterName;
+    return values.clusterName == null ? DEFAULT_CLUSTER_NAME : values.clusterName;
+  }
+
+  /** Whether the {@link #clusterName} was set. */
+  public boolean hasClusterName() {
+    return values.clusterName != null;
+  }
+
+  /** Returns a copy with this {@link #clusterName}. */
+  public NodeOptions withClusterName(String name) {
+    return values.copy().clusterName(name).build();
   }
 
   /**
@@ -521,8 +536,8 @@ public final class NodeOptions {
   /**
    * The certificate and key files for TLS between nodes.
    *
-   * <p>Default: empty, which means no encryption. Then anyone who can reach the address that this
-   * node listens on, and knows the name of the cluster, can act as one of its nodes.
+   * <p>Default: empty, which means no encryption. A node {@linkplain #isBeyondLoopback beyond
+   * loopback} then needs {@link #trustedNetwork}.
    */
   public Optional<TlsOptions> tls() {
     return Optional.ofNullable(values.tls);
@@ -577,7 +592,7 @@ public final class NodeOptions {
    * <p>Default: {@link #clusterName}.
    */
   public String tlsClusterName() {
-    return values.tlsClusterName == null ? values.clusterName : values.tlsClusterName;
+    return values.tlsClusterName == null ? clusterName() : values.tlsClusterName;
   }
 
   /**
@@ -657,7 +672,7 @@ public final class NodeOptions {
     private @Nullable ManagedOptions managed;
     private @Nullable InetSocketAddress listen;
     private @Nullable Path dataDirectory;
-    private String clusterName = "skywalker";
+    private @Nullable String clusterName;
     private List<Member> seeds = List.of();
     private IntPredicate knownFollowers = node -> false;
     private List<GroupOptions> groups = new ArrayList<>();

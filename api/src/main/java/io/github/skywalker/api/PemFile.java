@@ -10,6 +10,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
+import java.security.cert.CRL;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -103,6 +104,27 @@ record PemFile(Path path, List<PemObject> blocks) {
     }
     if (found.isEmpty()) {
       throw new IOException(path + " contains no certificate" + instead());
+    }
+    return found;
+  }
+
+  /**
+   * Returns the lists of revoked certificates.
+   *
+   * @throws IOException if one cannot be read
+   */
+  List<CRL> revocations() throws IOException {
+    List<CRL> found = new ArrayList<>();
+    try {
+      CertificateFactory factory = CertificateFactory.getInstance("X.509");
+      for (PemObject block : blocks) {
+        if (block.getType().equals("X509 CRL")) {
+          found.add(factory.generateCRL(new ByteArrayInputStream(block.getContent())));
+        }
+      }
+    } catch (GeneralSecurityException invalid) {
+      throw new IOException(
+          path + " has a damaged list of revoked certificates: " + invalid.getMessage(), invalid);
     }
     return found;
   }

@@ -7,25 +7,32 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * The contents of the files of {@link TlsOptions}, as of the last successful read.
  *
- * <p>A node checks its files every few seconds and uses new ones for new connections. Open
- * connections keep the old ones. An application can use this class in the same way for ports of its
- * own. Thread: any.
+ * <p>A node checks its files every few seconds, and uses new ones for new connections. It closes
+ * each open connection that fails {@link #checkPeer}, or whose certificate {@link #isReplaced}. An
+ * application can use this class in the same way for ports of its own. Thread: any.
  *
  * <p>This class needs {@code org.bouncycastle:bcpkix-jdk18on}, which the node and the client bring.
  */
@@ -33,6 +40,9 @@ public final class TlsFiles {
 
   /** The only version of TLS that is used. */
   public static final String PROTOCOL = "TLSv1.3";
+
+  /** The name that the JDK gives to the key exchange of TLS 1.3. */
+  private static final String KEY_EXCHANGE = "UNKNOWN";
 
   /** The password of key stores that exist only in memory. */
   private static final char[] NO_PASSWORD = {};
@@ -49,7 +59,11 @@ public final class TlsFiles {
    * @param texts the contents of the three files, to detect changes
    */
   private record Material(
-      List<String> texts, X509Certificate own, X509Certificate firstToExpire, SSLContext context) {}
+      List<String> texts,
+      X509Certificate own,
+      X509Certificate firstToExpire,
+      X509TrustManager trust,
+      SSLContext context) {}
 
   private TlsFiles(TlsOptions options) throws IOException {
     this.options = options;
@@ -114,7 +128,7 @@ public final class TlsFiles {
             + options.certificate()
             + (now.isAfter(end) ? " has expired at " : " expires at ")
             + end
-            + ". From that time on, new connections fail. Renew it; changed files are used without"
+            + ". From that time on, it has no connections. Renew it; changed files are used without"
             + " a restart");
   }
 
@@ -157,6 +171,31 @@ public final class TlsFiles {
     engine.setNeedClientAuth(!client);
     engine.setEnabledProtocols(new String[] {PROTOCOL});
     return engine;
+  }
+
+  /** Whether this program has presented another certificate on a connection than it has now. */
+  public boolean isReplaced(SSLEngine connection) {
+    Certificate[] presented = connection.getSession().getLocalCertificates();
+    return presented != null && !presented[0].equals(material.own);
+  }
+
+  /**
+   * Checks the certificate of the other end of a connection as a handshake would check it now.
+   *
+   * @throws CertificateException if it has expired, or is revoked or not trusted by the present
+   *     files
+   * @throws SSLPeerUnverifiedException if the other end has presented none
+   */
+  public void checkPeer(SSLEngine connection)
+      throws CertificateException, SSLPeerUnverifiedException {
+    Certificate[] presented = connection.getSession().getPeerCertificates();
+    X509Certificate[] chain = Arrays.copyOf(presented, presented.length, X509Certificate[].class);
+    chain[0].checkValidity(); // The trust manager does not check one that is among the authorities.
+    if (connection.getUseClientMode()) {
+      material.trust.checkServerTrusted(chain, KEY_EXCHANGE);
+    } else {
+      material.trust.checkClientTrusted(chain, KEY_EXCHANGE);
+    }
   }
 
   /**
@@ -214,8 +253,8 @@ public final class TlsFiles {
     PrivateKey key =
         PemFile.of(options.key(), texts.get(1))
             .privateKey(own.getPublicKey(), options.keyPassword());
-    List<X509Certificate> authorities =
-        PemFile.of(options.authority(), texts.get(2)).certificates();
+    PemFile authorityFile = PemFile.of(options.authority(), texts.get(2));
+    List<X509Certificate> authorities = authorityFile.certificates();
     checkPair(own, key);
     try {
       KeyStore mine = emptyStore();
@@ -228,10 +267,19 @@ public final class TlsFiles {
         trusted.setCertificateEntry("authority-" + i, authorities.get(i));
       }
       TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(trusted);
+      PKIXBuilderParameters rules = new PKIXBuilderParameters(trusted, null);
+      // As by default, the JDK asks the authorities about revocations only if this property is set.
+      rules.setRevocationEnabled(Boolean.getBoolean("com.sun.net.ssl.checkRevocation"));
+      rules.addCertPathChecker(new Revocations(authorityFile.revocations()));
+      trust.init(new CertPathTrustManagerParameters(rules));
       SSLContext context = SSLContext.getInstance(PROTOCOL);
       context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-      return new Material(texts, own, firstToExpire(chain, authorities), context);
+      return new Material(
+          texts,
+          own,
+          firstToExpire(chain, authorities),
+          (X509TrustManager) trust.getTrustManagers()[0],
+          context);
     } catch (GeneralSecurityException failure) {
       throw new IOException(
           "The files " + options + " cannot be used for TLS: " + failure.getMessage(), failure);

@@ -1,12 +1,16 @@
 package io.github.skywalker.api;
 
 import java.io.IOException;
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntUnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The certificate and key files that a program uses for TLS, in PEM format. The files can be
@@ -24,7 +28,8 @@ import java.util.function.IntUnaryOperator;
  * @param key the private key of the first certificate: RSA, EC or EdDSA, in PKCS #8, PKCS #1 or SEC
  *     1. Only the program should be able to read this file.
  * @param authority the certificates of the trusted authorities, which issue the certificates of the
- *     other programs. The trusted authorities of the system and the JDK are not used.
+ *     other programs. The trusted authorities of the system and the JDK are not used. The file may
+ *     also contain lists of revoked certificates ({@code BEGIN X509 CRL}).
  * @param keyPassword the source of the password for an encrypted key (PKCS #8, {@code BEGIN
  *     ENCRYPTED PRIVATE KEY}). Default: empty. It is not used if the key is not encrypted.
  * @param certifiedId returns the id that the certificate of a node must name. Default: the id of
@@ -39,6 +44,8 @@ public record TlsOptions(
     IntUnaryOperator certifiedId) {
 
   private static final IntUnaryOperator NODE_ID = IntUnaryOperator.identity();
+  private static final Pattern URI =
+      Pattern.compile("skywalker://((?:[\\w.-]|%\\p{XDigit}{2})++)/.+");
 
   /** The source of a password; for a file, use {@link PasswordFile}. */
   @FunctionalInterface
@@ -92,6 +99,24 @@ public record TlsOptions(
   /** Returns a copy with this {@link #certifiedId}. */
   public TlsOptions withCertifiedId(IntUnaryOperator ofNode) {
     return new TlsOptions(certificate, key, authority, keyPassword, ofNode);
+  }
+
+  /**
+   * Reads the name of the cluster from the URIs of the certificate.
+   *
+   * @return empty if they name no cluster, or several
+   * @throws IOException if the file has no certificate
+   */
+  public Optional<String> clusterName() throws IOException {
+    List<String> names =
+        TlsFiles.uris(TlsFiles.readCertificates(TlsFiles.requireRegular(certificate)).get(0))
+            .stream()
+            .map(URI::matcher)
+            .filter(Matcher::matches)
+            .map(uri -> URLDecoder.decode(uri.group(1), StandardCharsets.UTF_8))
+            .distinct()
+            .toList();
+    return names.size() == 1 ? Optional.of(names.get(0)) : Optional.empty();
   }
 
   /**

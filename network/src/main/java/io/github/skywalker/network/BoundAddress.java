@@ -28,6 +28,11 @@ public interface BoundAddress extends Closeable {
     return Optional.empty();
   }
 
+  /** Returns a warning if the node has TLS, but also allows connections without it. Thread: any. */
+  default Optional<String> plainWarning() {
+    return Optional.empty();
+  }
+
   /** Frees the address, unless a network uses it. Repeated calls have no effect. */
   @Override
   void close();

@@ -191,7 +191,7 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    if (tls == null) {
+    if (tls == null || tls.isPlain(context.channel())) {
       secured();
     }
     context.fireChannelActive();

@@ -46,9 +46,21 @@ record Connector(
       connection.unreachable("the host name cannot be resolved");
       return;
     }
-    var unused =
-        transport.connect(
-            address, node.tls(), Handshake.MAX_HELLO_BYTES, connection, connection::unreachable);
+    Tls.prepare(
+        node.tls(),
+        transport.client(),
+        address,
+        encryption -> {
+          if (!connection.isClosed()) {
+            var unused =
+                transport.connect(
+                    address,
+                    encryption,
+                    Handshake.MAX_HELLO_BYTES,
+                    connection,
+                    connection::unreachable);
+          }
+        });
   }
 
   /** Returns for example "Connection refused: db2/10.0.0.2:7001". */

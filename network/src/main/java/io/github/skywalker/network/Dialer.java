@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -187,12 +188,18 @@ public final class Dialer implements ClientTransport, AutoCloseable {
     private void connect(InetSocketAddress address) {
       if (address.isUnresolved()) {
         close("the host name cannot be resolved");
+      } else {
+        Tls.prepare(tls, transport.client(), address, encryption -> connect(address, encryption));
       }
+    }
+
+    private void connect(InetSocketAddress address, Consumer<Channel> encryption) {
       if (!lines.contains(this)) {
         return;
       }
       channel =
-          transport.connect(address, tls, Handshake.MAX_CARD_BYTES, new Handler(), this::close);
+          transport.connect(
+              address, encryption, Handshake.MAX_CARD_BYTES, new Handler(), this::close);
     }
 
     @Override
@@ -252,7 +259,7 @@ public final class Dialer implements ClientTransport, AutoCloseable {
       @Override
       public void channelActive(ChannelHandlerContext context) {
         channel = context.channel();
-        if (tls == null) {
+        if (tls == null || tls.isPlain(context.channel())) {
           write(hello);
         }
       }

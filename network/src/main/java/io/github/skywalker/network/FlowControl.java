@@ -80,6 +80,11 @@ public final class FlowControl implements Network, Flow {
       }
 
       @Override
+      public Optional<String> plainWarning() {
+        return address.plainWarning();
+      }
+
+      @Override
       public void close() {
         address.close();
       }

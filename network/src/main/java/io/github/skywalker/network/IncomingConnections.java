@@ -4,7 +4,6 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network.Receiver;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
-import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -70,7 +69,7 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
     count = greeting.size() + open.size();
     Tls tls = node.tls();
     if (tls != null) {
-      channel.pipeline().addLast(tls.handler(false, (InetSocketAddress) channel.remoteAddress()));
+      tls.accept(channel);
     }
     channel.pipeline().addLast(new FrameDecoder(maxHelloBytes), incoming);
   }

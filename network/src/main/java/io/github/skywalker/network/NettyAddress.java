@@ -143,6 +143,11 @@ public final class NettyAddress implements BoundAddress {
   }
 
   @Override
+  public Optional<String> plainWarning() {
+    return Optional.ofNullable(tls).flatMap(Tls::plainWarning);
+  }
+
+  @Override
   public void close() {
     if (!taken.getAndSet(true)) {
       socket.close().awaitUninterruptibly();

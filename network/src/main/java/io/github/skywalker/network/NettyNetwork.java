@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * exception: its first message waits until the connection that it needs is open.
  *
  * <p>With TLS, the sender of a message has presented a certificate with its node id, and messages
- * are encrypted. Without TLS, anyone who can reach the port and knows the name of the cluster and
- * the data id of a node can act as that node.
+ * are encrypted. Without TLS, anyone who can reach the port and knows the name of the cluster can
+ * act as a node.
  */
 public final class NettyNetwork implements Network {
 

@@ -8,6 +8,7 @@ import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.api.TlsProvider;
 import io.github.skywalker.util.ExceptionText;
+import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.NotSslRecordException;
@@ -26,12 +27,18 @@ import java.security.cert.PKIXReason;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +50,9 @@ import org.slf4j.LoggerFactory;
  * certificate of a peer names the node that the peer claims to be. The cryptography of handshakes
  * and the reading of files run on separate threads, so that many new connections do not delay
  * votes.
+ *
+ * <p>An open connection is closed when the certificate of either end is no longer valid. Links and
+ * clients then connect again, with the present files.
  */
 final class Tls implements AutoCloseable {
 
@@ -53,6 +63,7 @@ final class Tls implements AutoCloseable {
 
   static final String PLAINTEXT = "it does not speak TLS";
   static final String EXPIRED = "its certificate has expired, or is not valid yet";
+  static final String REVOKED = "its certificate is revoked";
   static final String INVALID = "its certificate is not valid for this connection: ";
   static final String UNKNOWN_AUTHORITY = "its certificate was issued by an untrusted authority";
 
@@ -82,12 +93,19 @@ final class Tls implements AutoCloseable {
   private final Reporter reporter;
   private final ThreadPoolExecutor threads;
 
+  /** Null unless connections without TLS are allowed. */
+  private final @Nullable PlainConnections plain;
+
+  /** The open connections whose TLS handshake is complete. */
+  private final Map<Channel, SSLEngine> connections = new ConcurrentHashMap<>();
+
   private Tls(
       @Nullable TlsOptions where,
       @Nullable TlsProvider provider,
       String clusterName,
       List<String> ownUris,
       boolean isManaged,
+      @Nullable PlainConnections plain,
       Reporter reporter,
       String threadName)
       throws IOException {
@@ -100,6 +118,7 @@ final class Tls implements AutoCloseable {
     this.certifiedId = where == null ? IntUnaryOperator.identity() : where.certifiedId();
     this.ownUris = ownUris;
     this.isManaged = isManaged;
+    this.plain = plain;
     this.reporter = reporter;
     this.threads =
         new ThreadPoolExecutor(
@@ -140,6 +159,7 @@ final class Tls implements AutoCloseable {
             name,
             uris,
             isManaged,
+            options.tlsAllowPlain() ? new PlainConnections() : null,
             reporter,
             "skywalker-tls-" + self);
     tls.checkUsages();
@@ -154,6 +174,7 @@ final class Tls implements AutoCloseable {
         clusterName,
         List.of(TlsOptions.clientUri(clusterName)),
         true,
+        null,
         new Reporter(NodeObserver.NONE),
         "skywalker-client-tls");
   }
@@ -203,7 +224,7 @@ final class Tls implements AutoCloseable {
     }
   }
 
-  /** Checks the files for changes periodically. */
+  /** Checks the files for changes, and the certificates of the open connections, periodically. */
   void watch(EventLoop loop, int periodMillis) {
     var unused =
         loop.scheduleWithFixedDelay(
@@ -222,7 +243,7 @@ final class Tls implements AutoCloseable {
   private void refresh() {
     try {
       if (files != null && files.refresh()) {
-        log.info("The TLS files have changed. New connections use their new contents.");
+        log.info("The TLS files have changed. Their new contents are in use.");
         if (!isOwnCertificate()) {
           reporter.once(
               "Other nodes will refuse connections with this node: " + wrongCertificate());
@@ -235,15 +256,88 @@ final class Tls implements AutoCloseable {
               + " Reason: "
               + ExceptionText.rawMessage(invalid));
     }
+    if (files != null) {
+      closeOutdated(files);
+    }
+  }
+
+  private void closeOutdated(TlsFiles present) {
+    // Otherwise, the certificate of another program would end all connections for good.
+    boolean isUsable = isOwnCertificate();
+    connections.forEach(
+        (channel, engine) -> {
+          String flaw = flawOfTrust(present, engine);
+          if (flaw != null) {
+            reporter.refused(Party.of("the open connection with " + hostOf(channel)), flaw);
+          }
+          if (flaw != null || (isUsable && present.isReplaced(engine))) {
+            var unused = channel.close();
+          }
+        });
+  }
+
+  /** Returns the IP address of the other end. */
+  static String hostOf(Channel channel) {
+    return channel.remoteAddress() instanceof InetSocketAddress peer
+        ? peer.getAddress().getHostAddress()
+        : "an unknown host";
+  }
+
+  /** Adds TLS to a connection that the other end has opened. */
+  void accept(Channel channel) {
+    Supplier<SslHandler> server =
+        () -> handler(channel, false, (InetSocketAddress) channel.remoteAddress());
+    channel.pipeline().addLast(plain == null ? server.get() : plain.detector(server));
   }
 
   /**
-   * Creates the handler that encrypts one connection.
+   * Finds out how to connect to an address.
    *
-   * @param client whether this node has opened the connection
+   * @param tls null without TLS
+   * @param connect receives the step that prepares the new channel. Thread: the loop of the client.
    */
-  SslHandler handler(boolean client, InetSocketAddress peer) {
-    return new SslHandler(engines.engine(client, peer), threads);
+  static void prepare(
+      @Nullable Tls tls,
+      Bootstrap client,
+      InetSocketAddress peer,
+      Consumer<Consumer<Channel>> connect) {
+    Consumer<Channel> unencrypted = channel -> {};
+    if (tls == null) {
+      connect.accept(unencrypted);
+      return;
+    }
+    Consumer<Channel> encrypted =
+        channel -> channel.pipeline().addLast(tls.handler(channel, true, peer));
+    if (tls.plain == null) {
+      connect.accept(encrypted);
+    } else {
+      PlainConnections.probe(
+          client, peer, encrypted, lacksTls -> connect.accept(lacksTls ? unencrypted : encrypted));
+    }
+  }
+
+  private SslHandler handler(Channel channel, boolean isClient, InetSocketAddress peer) {
+    SslHandler handler = new SslHandler(engines.engine(isClient, peer), threads);
+    handler
+        .handshakeFuture()
+        .addListener(
+            done -> {
+              if (done.isSuccess()) {
+                connections.put(channel, handler.engine());
+                channel.closeFuture().addListener(closed -> connections.remove(channel));
+              }
+            });
+    return handler;
+  }
+
+  /** Whether a connection is allowed to be without TLS, and is so. */
+  boolean isPlain(Channel channel) {
+    return plain != null && channel.pipeline().get(SslHandler.class) == null;
+  }
+
+  /** Returns a warning if connections without TLS are allowed. Thread: any. */
+  Optional<String> plainWarning() {
+    return Optional.ofNullable(plain).map(PlainConnections::warning);
   }
 
   /**
@@ -269,43 +363,50 @@ final class Tls implements AutoCloseable {
     if (files == null) {
       return "this node takes no clients";
     }
+    if (isPlain(channel)) {
+      return null;
+    }
     String flaw = flaw(channel, clientNames::isOfClient, "a client");
     return flaw != null ? flaw : clientNames.flaw(urisOf(channel), hasPolicy);
   }
 
   /** Returns the name of a client without a {@linkplain #flawOfClient flaw}; empty for none. */
   String nameOfClient(Channel channel) {
-    return clientNames.nameIn(urisOf(channel));
+    return isPlain(channel) ? "" : clientNames.nameIn(urisOf(channel));
+  }
+
+  private static SSLEngine engineOf(Channel channel) {
+    return channel.pipeline().get(SslHandler.class).engine();
   }
 
   private static Collection<String> urisOf(Channel channel) {
     try {
-      return TlsFiles.uris(certificateOf(channel));
+      return TlsFiles.uris(
+          (X509Certificate) engineOf(channel).getSession().getPeerCertificates()[0]);
     } catch (SSLPeerUnverifiedException none) {
       throw new IllegalStateException("The certificate was checked before", none);
     }
   }
 
-  private static X509Certificate certificateOf(Channel channel) throws SSLPeerUnverifiedException {
-    SslHandler handler = channel.pipeline().get(SslHandler.class);
-    return (X509Certificate) handler.engine().getSession().getPeerCertificates()[0];
-  }
-
   private @Nullable String flaw(Channel channel, Predicate<String> accepted, String expected) {
-    if (files == null) {
+    if (files == null || isPlain(channel)) {
       return null;
     }
+    // If a connection resumes an earlier session, TLS does not check the certificate again.
+    String flaw = flawOfTrust(files, engineOf(channel));
+    return flaw != null || urisOf(channel).stream().anyMatch(accepted)
+        ? flaw
+        : "its certificate does not name " + expected + " of this cluster";
+  }
+
+  private static @Nullable String flawOfTrust(TlsFiles present, SSLEngine connection) {
     try {
-      X509Certificate certificate = certificateOf(channel);
-      // If a connection resumes an earlier session, TLS does not check the certificate again.
-      certificate.checkValidity();
-      return TlsFiles.uris(certificate).stream().anyMatch(accepted)
-          ? null
-          : "its certificate does not name " + expected + " of this cluster";
+      present.checkPeer(connection);
+      return null;
     } catch (SSLPeerUnverifiedException none) {
       return "it has no certificate";
-    } catch (CertificateException outOfTime) {
-      return EXPIRED;
+    } catch (CertificateException invalid) {
+      return requireNonNull(reason(invalid));
     }
   }
 
@@ -332,6 +433,10 @@ final class Tls implements AutoCloseable {
       if (cause instanceof CertificateExpiredException
           || cause instanceof CertificateNotYetValidException) {
         return EXPIRED;
+      }
+      if (cause instanceof CertPathValidatorException invalid
+          && invalid.getReason() == BasicReason.REVOKED) {
+        return REVOKED;
       }
       if (cause instanceof CertificateException) {
         // The JDK first looks for a trusted authority; only that failure has a cause. Then it

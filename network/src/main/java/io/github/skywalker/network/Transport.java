@@ -18,7 +18,6 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,12 +77,13 @@ final class Transport {
   /**
    * Begins to connect, and returns the channel.
    *
+   * @param encryption comes from {@link Tls#prepare}
    * @param handler gets the frames, of which the first has at most {@code maxFrameBytes}
    * @param failed gets the reason if no connection can be established
    */
   Channel connect(
       InetSocketAddress address,
-      @Nullable Tls tls,
+      Consumer<Channel> encryption,
       int maxFrameBytes,
       ChannelHandler handler,
       Consumer<String> failed) {
@@ -91,9 +91,7 @@ final class Transport {
         new ChannelInitializer<Channel>() {
           @Override
           protected void initChannel(Channel channel) {
-            if (tls != null) {
-              channel.pipeline().addLast(tls.handler(true, address));
-            }
+            encryption.accept(channel);
             channel.pipeline().addLast(new FrameDecoder(maxFrameBytes), handler);
           }
         };
@@ -108,7 +106,7 @@ final class Transport {
   }
 
   /** Returns the settings for outgoing connections. */
-  private Bootstrap client() {
+  Bootstrap client() {
     Bootstrap client =
         new Bootstrap()
             .group(loop)

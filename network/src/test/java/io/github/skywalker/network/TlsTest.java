@@ -258,7 +258,7 @@ class TlsTest {
   }
 
   @Test
-  void newConnectionsUseNewFilesAndOpenOnesContinue() throws Exception {
+  void changedFilesAreUsedAndARenewalReplacesTheOpenConnections() throws Exception {
     TlsFiles intruder =
         TlsFiles.read(
             intruder(
@@ -278,6 +278,8 @@ class TlsTest {
           StandardOpenOption.APPEND);
       Await.until("the intruder is accepted", () -> !isRefused(intruder, node));
 
+      assertEquals(1, other.events.size(), () -> "" + other.events);
+
       // The certificate of the node is renewed. For a moment, the key does not belong to it.
       Certificate before = certificateOf(intruder, node);
       Path renewed = directory.resolve("renewed");
@@ -289,11 +291,69 @@ class TlsTest {
       Await.until(
           "the new certificate is used", () -> !before.equals(certificateOf(intruder, node)));
 
-      assertEquals(1, other.events.size(), () -> "" + other.events);
-      other.send(node, Messages.number(5));
       Await.until(
-          "the older connection still works",
-          () -> node.received.stream().anyMatch(each -> each.node() == 3));
+          "the connections are replaced",
+          () -> other.events.size() >= 3 && other.connected.containsKey(1));
+      assertEquals(0, other.refused.size(), () -> "" + other.refused);
+    }
+  }
+
+  @Test
+  void anOpenConnectionEndsWhenItsAuthorityIsNoLongerTrusted() throws Exception {
+    Path trusted = directory.resolve("node-1").resolve("authority.pem");
+    TlsOptions second = SECOND.issueNode(directory.resolve("second"), Messages.CLUSTER, 2);
+    try (TestNode node = setup(1).start();
+        RawNode raw = greet(TlsFiles.read(files(2)), node)) {
+      Files.writeString(trusted, Files.readString(second.authority()));
+      assertTrue(raw.isClosedByOther());
+      node.awaitRefused("the open connection with 127.0.0.1: " + Tls.UNKNOWN_AUTHORITY);
+    }
+  }
+
+  @Test
+  void anOpenConnectionEndsWhenItsCertificateExpires() throws Exception {
+    List<String> names = List.of(TlsOptions.nodeUri(Messages.CLUSTER, 2));
+    try (TestNode node = setup(1).start()) {
+      Instant now = Instant.now();
+      TlsOptions brief = intruder(AUTHORITY, names, now.minusSeconds(60), now.plusSeconds(8));
+      try (RawNode raw = greet(TlsFiles.read(brief), node)) {
+        node.awaitRefused("the open connection with 127.0.0.1: " + Tls.EXPIRED);
+        assertTrue(raw.isClosedByOther());
+      }
+    }
+  }
+
+  private static RawNode greet(TlsFiles files, TestNode node) throws IOException {
+    RawNode raw = new RawNode(connect(files, node.self));
+    raw.send(RawNode.frame(Messages.hello(2, 1).build()));
+    assertEquals("", raw.readHello().getRefusal());
+    return raw;
+  }
+
+  @Test
+  void aNodeThatAllowsPlainConnectionsTalksWithBothKindsOfPeers() {
+    try (TestNode both = setup(1).options(o -> o.tls(files(1)).tlsAllowPlain(true)).start();
+        TestNode plain = TestNode.start(2);
+        TestNode secure = setup(4).start()) {
+      for (TestNode peer : List.of(plain, secure)) {
+        TestNode.join(both, peer);
+        both.network.send(peer.self.nodeId(), Network.Lane.BULK, Messages.number(1));
+        peer.awaitReceived(1);
+        peer.send(both, Messages.number(2));
+      }
+      both.awaitReceived(2);
+      assertEquals(0, both.refused.size() + secure.refused.size());
+    }
+  }
+
+  @Test
+  void aBadCertificateIsNoReasonToConnectWithoutTls() {
+    TlsOptions foreign = SECOND.issueNode(directory.resolve("second"), Messages.CLUSTER, 2);
+    try (TestNode node = setup(1).options(o -> o.tls(files(1)).tlsAllowPlain(true)).start();
+        TestNode other = setup(2).options(o -> o.tls(foreign).tlsAllowPlain(true)).start()) {
+      node.network.know(other.self);
+      Await.until("several attempts have failed", () -> node.refusals(Tls.UNKNOWN_AUTHORITY) >= 3);
+      assertUntouched(other);
     }
   }
 

@@ -38,6 +38,7 @@ import io.github.skywalker.paxos.node.NodeGroups;
 import io.github.skywalker.paxos.node.NodePeers;
 import io.github.skywalker.paxos.node.NodeShutdown;
 import io.github.skywalker.paxos.node.OpenGroups;
+import io.github.skywalker.paxos.node.PortCheck;
 import io.github.skywalker.paxos.node.calls.BackupCalls;
 import io.github.skywalker.paxos.node.calls.LocalControl;
 import io.github.skywalker.paxos.node.calls.RemoteControl;
@@ -129,13 +130,13 @@ public final class PaxosNode implements Node {
    *
    * @param options the node's identity, its data directory and its groups
    * @return the node, which the caller must close
-   * @throws IOException if the data directory, the log or the address cannot be used; the message
-   *     names the problem, the place and the remedy. Each {@link CloseableMachine} of the options
-   *     is closed then.
+   * @throws IOException if the data directory, the log or the address cannot be used, or if the
+   *     port is {@linkplain NodeOptions#trustedNetwork unprotected}; the message names the problem,
+   *     the place and the remedy. Each {@link CloseableMachine} of the options is closed then.
    */
   public static Node start(NodeOptions options) throws IOException {
     try {
-      return start(options, new SystemWorld());
+      return start(PortCheck.checked(options), new SystemWorld());
     } catch (IOException | RuntimeException | Error failed) {
       options
           .groups()

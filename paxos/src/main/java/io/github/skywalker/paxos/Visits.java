@@ -9,6 +9,7 @@ import io.github.skywalker.network.Admission;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.Visitors;
 import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.paxos.node.PortCheck;
 import io.github.skywalker.paxos.runtime.SystemWorld;
 import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.proto.Envelope;
@@ -68,15 +69,16 @@ public final class Visits implements AutoCloseable {
    * @param note returns the present note. Thread: network loop.
    * @param calls receives each node that connects, and the node id that it expects here. Thread:
    *     network loop.
-   * @throws IOException if the address or the TLS files cannot be used
+   * @throws IOException if the address or the TLS files cannot be used, or the port is unprotected
    */
   public static Visits beforeStart(
       NodeOptions options, Supplier<byte[]> note, ObjIntConsumer<Member> calls) throws IOException {
+    NodeOptions checked = PortCheck.checked(options);
     World world = new SystemWorld();
     RunLoop loop = world.networkLoop("skywalker-visits", Duration.ZERO);
     try {
       Doorway doorway = new Doorway(new Host(note), calls);
-      Network network = world.bind(loop, options).open(world.freshDataId(), 0, doorway, doorway);
+      Network network = world.bind(loop, checked).open(world.freshDataId(), 0, doorway, doorway);
       return new Visits(
           network,
           () -> {

@@ -32,4 +32,9 @@ public final class OptionNames {
   public static String of(String inJava) {
     return NAMES.getProperty(inJava, inJava);
   }
+
+  /** Like {@link #of(String)}, for an option that command lines have as well. */
+  public static String of(String inJava, String flag) {
+    return NAMES.getProperty(inJava, inJava + " (option " + flag + ")");
+  }
 }

@@ -5,6 +5,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Feeds;
 import io.github.skywalker.api.GroupAccess;
 import io.github.skywalker.api.NodeInfo;
+import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.Shards;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.network.Dialer;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -65,7 +67,7 @@ public final class Client implements GroupAccess, AutoCloseable {
     this.loop = new SocketLoop("skywalker-client", Clock.SYSTEM);
     Dialer dialer;
     try {
-      dialer = Dialer.ofClient(loop, options.clusterName, options.tls);
+      dialer = Dialer.ofClient(loop, options.nameOfCluster(), options.tls);
     } catch (IOException | RuntimeException failed) {
       loop.close();
       throw failed;
@@ -229,7 +231,7 @@ public final class Client implements GroupAccess, AutoCloseable {
    */
   public static final class Builder {
     private final List<Address> addresses;
-    private String clusterName = "skywalker";
+    private @Nullable String clusterName;
     private String clusterId = "";
     private String zone = "";
     private @Nullable TlsOptions tls;
@@ -241,7 +243,18 @@ public final class Client implements GroupAccess, AutoCloseable {
       this.addresses = addresses;
     }
 
-    /** Sets the name of the cluster, as on its nodes. Default: {@code skywalker}. */
+    private String nameOfCluster() throws IOException {
+      if (clusterName != null) {
+        return clusterName;
+      }
+      Optional<String> certified = tls == null ? Optional.empty() : tls.clusterName();
+      return certified.orElse(NodeOptions.DEFAULT_CLUSTER_NAME);
+    }
+
+    /**
+     * Sets the name of the cluster, as on its nodes. Default: the name in the certificate, or else
+     * {@code skywalker}.
+     */
     public Builder clusterName(String name) {
       this.clusterName = Objects.requireNonNull(name, "name");
       return this;

@@ -132,9 +132,7 @@ public final class NodeMonitors {
     this.outrunCopies = peers.outrunCopies;
     this.reports = peers.hosted;
     this.links = new LinkWatch(self, peers.heartbeats, peers.network, clock, resources.labels());
-    this.certificate =
-        new CertificateCheck(
-            self, resources.address().tlsFiles().orElse(null), clock, resources.labels());
+    this.certificate = new CertificateCheck(self, resources.address(), clock, resources.labels());
     ChangedGroups changes = resources.changes();
     Supplier<?> facts =
         () ->

@@ -67,7 +67,8 @@ final class Rules {
               "api api.metrics coordination paxos com.google.gson io.micrometer" + NETTY),
           entry(
               "paxos.tool",
-              "api storage storage.disk paxos paxos.admin picocli com.google.gson ch.qos.logback"),
+              "api storage storage.disk paxos paxos.admin picocli com.google.gson ch.qos.logback"
+                  + " org.bouncycastle"),
           entry(
               "spring",
               "api api.metrics client coordination paxos paxos.admin org.springframework"

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.skywalker.api.TestAuthority;
 import io.github.skywalker.api.TlsFiles;
@@ -20,6 +19,7 @@ import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.service.cli.LaunchCommand;
 import io.github.skywalker.paxos.tool.TlsFlags;
 import io.github.skywalker.util.Await;
+import io.github.skywalker.util.Jvm;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -166,43 +166,27 @@ class SecureClusterTest {
   }
 
   @Test
-  void theCommandsInSecurityMdCreateFilesForAServerAndItsClients() throws Exception {
-    String page = Files.readString(Path.of("..", "..", "api", "docs", "security.md"), UTF_8);
-    int begin = page.indexOf("    openssl req -x509");
-    String lines = page.substring(begin, page.indexOf("\n\n", begin));
-    int last = lines.lastIndexOf("examples/journey/journey ");
-    String command = lines.substring(last + "examples/journey/journey ".length());
-    assumeTrue(mayRun("openssl", "version"), "openssl is not installed");
+  void theToolCreatesAFolderForAServerAndItsClients() throws Exception {
     Process made =
-        new ProcessBuilder("bash", "-e", "-c", lines.substring(0, last))
-            .directory(directory.toFile())
+        Jvm.of(
+                io.github.skywalker.paxos.tool.Main.class,
+                "certificates",
+                "--dir",
+                directory.resolve("tls"),
+                "--cluster",
+                Server.MANAGED_NAME,
+                "--node",
+                "localhost")
+            .builder()
             .redirectErrorStream(true)
             .start();
     String said = new String(made.getInputStream().readAllBytes(), UTF_8);
     assertEquals(0, made.waitFor(), said);
 
-    TlsOptions files =
-        new TlsOptions(
-            directory.resolve("cert.pem"),
-            directory.resolve("key.pem"),
-            directory.resolve("ca.pem"));
-    assertEquals(
-        List.of(TlsOptions.nodeUri(Server.MANAGED_NAME)),
-        TlsFiles.uris(TlsFiles.read(files).certificate()));
-    assertEquals("cluster --tls-cert cert.pem --tls-key key.pem --tls-ca ca.pem", command.trim());
+    TlsOptions files = TlsOptions.inFolder(directory.resolve("tls/nodes/localhost"));
     try (LocalCluster cluster = new LocalCluster(directory.resolve("data"), files, true)) {
       cluster.start();
       set(connector(files), cluster.plan().clientAddressOf(1));
-    }
-  }
-
-  private static boolean mayRun(String... command) throws InterruptedException {
-    try {
-      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      process.getInputStream().readAllBytes();
-      return process.waitFor() == 0;
-    } catch (IOException unreachable) {
-      return false;
     }
   }
 }

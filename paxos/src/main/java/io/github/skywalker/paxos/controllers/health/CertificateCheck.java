@@ -2,19 +2,20 @@ package io.github.skywalker.paxos.controllers.health;
 
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.TlsFiles;
+import io.github.skywalker.network.BoundAddress;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Labels;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of a certificate that expires soon: in {@link Health}, and once a day in the log. Thread:
- * heartbeat loop, unless a method says otherwise.
+ * Warns of a certificate that expires soon, and of an unfinished change to TLS: in {@link Health},
+ * and once a day in the log. Thread: heartbeat loop, unless a method says otherwise.
  */
 public final class CertificateCheck {
 
@@ -24,47 +25,44 @@ public final class CertificateCheck {
 
   private final int self;
   private final Labels labels;
-  private final @Nullable TlsFiles files;
+  private final BoundAddress port;
   private final Clock clock;
-  private String logged = "";
+  private List<String> logged = List.of();
   private long loggedAt;
 
-  /**
-   * Creates the check of a node.
-   *
-   * @param files null if the node does not use TLS
-   */
-  public CertificateCheck(int self, @Nullable TlsFiles files, Clock clock, Labels labels) {
+  /** Creates the check of a node. */
+  public CertificateCheck(int self, BoundAddress port, Clock clock, Labels labels) {
     this.self = self;
     this.labels = labels;
-    this.files = files;
+    this.port = port;
     this.clock = clock;
   }
 
-  /** Logs the warning if it has changed, or was logged a day ago. */
+  /** Logs the warnings if they have changed, or were logged a day ago. */
   public void check() {
-    String warning = warning().orElse("");
+    List<String> texts = texts();
     long now = clock.nanos();
-    if (!warning.isEmpty() && (!warning.equals(logged) || now - loggedAt >= REPETITION_NANOS)) {
-      log.warn("Node {}: {}.", labels.ofNode(self), warning);
+    if (!texts.equals(logged) || now - loggedAt >= REPETITION_NANOS) {
+      texts.forEach(text -> log.warn("Node {}: {}.", labels.ofNode(self), text));
       loggedAt = now;
     }
-    logged = warning;
+    logged = texts;
   }
 
   /** See {@link Health#warnings}. Thread: any. */
   public List<Health.Problem> warnings() {
-    return warning().map(Health.Problem::ofNode).stream().toList();
+    return texts().stream().map(Health.Problem::ofNode).toList();
   }
 
   /** See {@link TlsFiles#expiry}. Thread: any. */
   Optional<Instant> expiry() {
-    return Optional.ofNullable(files).map(TlsFiles::expiry);
+    return port.tlsFiles().map(TlsFiles::expiry);
   }
 
-  private Optional<String> warning() {
-    return files == null
-        ? Optional.empty()
-        : files.expiryWarning(Instant.ofEpochMilli(clock.wallMillis()));
+  private List<String> texts() {
+    Optional<String> expiry =
+        port.tlsFiles()
+            .flatMap(files -> files.expiryWarning(Instant.ofEpochMilli(clock.wallMillis())));
+    return Stream.concat(expiry.stream(), port.plainWarning().stream()).toList();
   }
 }

@@ -93,6 +93,7 @@ public final class Main {
         .addSubcommand(new RecoverCatalogCommand(plain))
         .addSubcommand(new LogCommand())
         .addSubcommand(new WitnessCommand())
+        .addSubcommand(new CertificatesCommand())
         .addSubcommand(new CommandLine.HelpCommand());
     String version = "skywalker " + PaxosNode.version();
     program.getCommandSpec().version(version);

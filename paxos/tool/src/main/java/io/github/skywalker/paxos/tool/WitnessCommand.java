@@ -39,9 +39,11 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "Examples:",
-      "  skywalker witness --id 3 --members 1=a:7001,2=b:7001,3=c:7001 --data witness",
-      "  skywalker witness --id 4 --address d:7001 --follow 1=a:7001,2=b:7001 --data witness",
-      "  skywalker witness --address c:7001 --zone c --join a:7001,b:7001,c:7001 --data witness"
+      "  skywalker witness --id 3 --members 1=a:7001,2=b:7001,3=c:7001 --data witness --tls tls",
+      "  skywalker witness --id 4 --address d:7001 --follow 1=a:7001,2=b:7001 --data witness --tls"
+          + " tls",
+      "  skywalker witness --address c:7001 --zone c --join a:7001,b:7001,c:7001 --data data --tls"
+          + " tls"
     })
 final class WitnessCommand implements Callable<Integer> {
 
@@ -93,7 +95,7 @@ final class WitnessCommand implements Callable<Integer> {
       paramLabel = "NAME",
       description =
           "full name of the cluster, as the admin page shows it; default: that of the data"
-              + " directory, or else skywalker")
+              + " directory or of the certificate, or else, on loopback, skywalker")
   private @Nullable String cluster;
 
   @Option(
@@ -143,6 +145,8 @@ final class WitnessCommand implements Callable<Integer> {
 
   @Mixin private TlsFlags tls = new TlsFlags();
 
+  @Mixin private PortFlags port = new PortFlags();
+
   @Option(
       names = "--tls-cluster",
       paramLabel = "NAME",
@@ -189,7 +193,7 @@ final class WitnessCommand implements Callable<Integer> {
 
   /** Checks the command line, and returns the options of the node. */
   NodeOptions options() throws IOException {
-    NodeOptions.Builder node = NodeOptions.builder().witness(true);
+    NodeOptions.Builder node = port.applyTo(NodeOptions.builder()).witness(true);
     if (join == null) {
       placeInStaticCluster(node);
     } else {
@@ -202,12 +206,12 @@ final class WitnessCommand implements Callable<Integer> {
     TlsOptions files = tls.options();
     require(
         files != null || tlsIdDigits == null,
-        "--tls-id-digits needs --tls-cert, --tls-key and --tls-ca");
+        "--tls-id-digits needs --tls, or --tls-cert, --tls-key and --tls-ca");
     if (files != null) {
       node.tls(tlsIdDigits == null ? files : withIdDigits(files, tlsIdDigits));
     }
     if (tlsCluster != null) {
-      require(files != null, "--tls-cluster needs --tls-cert, --tls-key and --tls-ca");
+      require(files != null, "--tls-cluster needs --tls, or --tls-cert, --tls-key and --tls-ca");
       node.tlsClusterName(tlsCluster);
     }
     Path directory = DataPaths.resolve(data, DataPaths.NODE_FILE);

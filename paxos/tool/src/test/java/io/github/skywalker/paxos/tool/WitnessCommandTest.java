@@ -77,6 +77,18 @@ class WitnessCommandTest {
     assertEquals("shop", options("FOUNDER").clusterName());
   }
 
+  @Test
+  void beyondLoopbackAWitnessNeedsTlsOrATrustedNetwork() throws IOException {
+    String line = "FOUNDER --cluster shop --listen 192.0.2.1";
+    StringWriter err = new StringWriter();
+    assertEquals(1, Main.program(null).setErr(new PrintWriter(err)).execute(words(line)));
+    assertTrue(err.toString().contains("--trusted-network"), err::toString);
+    assertFalse(Files.exists(directory.resolve("data")));
+
+    assertTrue(options(line + " --trusted-network").trustedNetwork());
+    assertTrue(options(line + " --tls tls --tls-allow-plain").tlsAllowPlain());
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -97,6 +109,7 @@ class WitnessCommandTest {
           FOUNDER --lease-ms 0                          | --lease-ms must be between
           FOUNDER --listen :x                           | --listen must be
           FOUNDER --tls-cert cert.pem                   | all of --tls-cert
+          FOUNDER --tls tls --tls-ca ca.pem             | --tls replaces all three
           FOUNDER --tls-cluster shop                    | --tls-cluster needs
           FOUNDER --admin-port 0                        | --admin-port must be
           """)
