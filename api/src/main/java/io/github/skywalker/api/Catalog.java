@@ -132,9 +132,8 @@ public interface Catalog {
   CompletableFuture<Void> moveReplica(String name, int from, int to);
 
   /**
-   * Founds the cluster with the empty nodes at the {@link ManagedOptions#join} addresses, although
-   * their {@link ManagedOptions#mayFound} is false. Call it once, on any node, and never as a part
-   * of each start. It changes nothing if the node finds an existing cluster.
+   * Founds the cluster with the empty nodes at the {@link ManagedOptions#join} addresses. It is the
+   * part of {@link ClusterControl#foundCluster} that concerns the catalog, with the same rules.
    *
    * @return the id of the cluster, when this node has joined it. The future fails with {@link
    *     Status#UNAVAILABLE} if a join address does not answer or agree within the {@link

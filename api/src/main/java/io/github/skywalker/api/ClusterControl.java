@@ -37,6 +37,23 @@ public interface ClusterControl {
   Catalog catalog();
 
   /**
+   * Founds a new cluster, like {@code skywalker init}: with the empty nodes at the {@link
+   * ManagedOptions#join} addresses, or with the founding members of the static groups, on one of
+   * which you call it. All of them must run. It changes nothing if the node finds an existing
+   * cluster.
+   *
+   * <p>Call it once, at the request of an operator. A program that calls it at each start founds a
+   * second cluster when these nodes have lost their disks.
+   *
+   * @return the id of a managed cluster, or the name of a static one. The future fails with {@link
+   *     Status#UNAVAILABLE} if one of these nodes does not answer or agree within ten seconds, plus
+   *     the {@link ManagedOptions#foundingDelay} in a managed cluster.
+   */
+  default CompletableFuture<String> foundCluster() {
+    return catalog().foundCluster();
+  }
+
+  /**
    * Returns the replica of a group on this node, also while it has none: {@link LocalReplica#of}.
    */
   LocalReplica replica(int group);

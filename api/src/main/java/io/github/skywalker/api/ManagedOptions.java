@@ -52,9 +52,9 @@ public final class ManagedOptions {
 
   /**
    * The addresses at which a node with an empty data directory looks for the cluster. If nodes run
-   * at all of them, and none belongs to a cluster, they found one. Each address must lead to one
-   * node, not to a load balancer. For {@link #ephemeral} nodes, a host name stands for all its
-   * addresses.
+   * at all of them, and none belongs to a cluster, {@link ClusterControl#foundCluster} founds one.
+   * Each address must lead to one node, not to a load balancer. For {@link #ephemeral} nodes, a
+   * host name stands for all its addresses.
    *
    * <p>Required. Name the same three nodes, in different zones, on all nodes.
    */
@@ -72,16 +72,14 @@ public final class ManagedOptions {
   }
 
   /**
-   * Whether this node agrees to found a cluster while its data directory is empty. A cluster is
-   * founded only if the nodes at all {@link #join} addresses agree. A node joins an existing
-   * cluster in either case.
+   * Whether this node agrees to found a cluster without {@link ClusterControl#foundCluster}, while
+   * its data directory is empty. The nodes at all {@link #join} addresses must agree. A node joins
+   * an existing cluster in either case.
    *
-   * <p>Default: true. In production, set it to false, and call {@link Catalog#foundCluster} once.
-   * Otherwise, if all nodes at the join addresses lose their disks while no other node can reach
-   * them, they found a second cluster.
+   * <p>Default: empty, so that {@link NodeOptions#mayFound} decides.
    */
-  public boolean mayFound() {
-    return values.mayFound;
+  public Optional<Boolean> mayFound() {
+    return Optional.ofNullable(values.mayFound);
   }
 
   /**
@@ -117,9 +115,9 @@ public final class ManagedOptions {
   }
 
   /**
-   * The least number of empty {@link #ephemeral} nodes that found a cluster by themselves. All of
-   * them must have found the same {@link #join} addresses for the {@link #foundingDelay}. {@link
-   * Catalog#foundCluster} needs no such number.
+   * The least number of empty {@link #ephemeral} nodes that found a cluster by themselves, if they
+   * {@link #mayFound}. All of them must have found the same {@link #join} addresses for the {@link
+   * #foundingDelay}. {@link ClusterControl#foundCluster} needs no such number.
    *
    * <p>Default: 3.
    */
@@ -294,7 +292,7 @@ public final class ManagedOptions {
     private String zone = "default";
     private List<Address> join = List.of();
     private SortedMap<String, GroupType> groupTypes = new TreeMap<>();
-    private boolean mayFound = true;
+    private @Nullable Boolean mayFound;
     private Duration foundingDelay = Duration.ofSeconds(4);
     private Duration replaceAfter = Duration.ofMinutes(5);
     private boolean ephemeral;

@@ -122,7 +122,34 @@ public final class NodeOptions {
       Address address = managed.address().orElseGet(() -> managed.join().get(0));
       local = new InetSocketAddress(address.host(), address.port());
     }
-    return local.isUnresolved() || !local.getAddress().isLoopbackAddress();
+    return !isLoopback(local);
+  }
+
+  private static boolean isLoopback(InetSocketAddress address) {
+    return !address.isUnresolved() && address.getAddress().isLoopbackAddress();
+  }
+
+  /**
+   * Whether this node founds a cluster by itself while its data directory is empty. Otherwise it
+   * waits until it finds an existing cluster, or for {@link ClusterControl#foundCluster}. It
+   * applies to the static {@link #groups} of which the node is a founding member, and to a managed
+   * cluster. The method may block while it resolves a name.
+   *
+   * <p>Default: true only if the node is not {@linkplain #isBeyondLoopback beyond loopback}, and
+   * its own address is a loopback address too. With true, nodes that have lost their disks found a
+   * second cluster if no other node reaches them.
+   */
+  public boolean mayFound() {
+    if (values.mayFound != null) {
+      return values.mayFound;
+    }
+    // A proxy can pass the calls of other computers to a port on loopback.
+    Address own =
+        values.self != null
+            ? Address.of(values.self)
+            : managed().flatMap(ManagedOptions::address).orElse(null);
+    return !isBeyondLoopback()
+        && (own == null || isLoopback(new InetSocketAddress(own.host(), own.port())));
   }
 
   /**
@@ -709,6 +736,7 @@ public final class NodeOptions {
     private @Nullable String tlsClusterName;
     private boolean tlsAllowPlain;
     private boolean trustedNetwork;
+    private @Nullable Boolean mayFound;
     private BackupGuard backupGuard = BackupGuard.NONE;
     private Duration reconnectPeriod = Duration.ofMillis(50);
     private long catchUpBytesPerSecond = 64L << 20;
@@ -988,6 +1016,12 @@ public final class NodeOptions {
     /** Sets {@link NodeOptions#trustedNetwork}. */
     public Builder trustedNetwork(boolean isTrusted) {
       this.trustedNetwork = isTrusted;
+      return this;
+    }
+
+    /** Sets {@link NodeOptions#mayFound}. */
+    public Builder mayFound(boolean foundsByItself) {
+      this.mayFound = foundsByItself;
       return this;
     }
 

@@ -1,12 +1,16 @@
 package io.github.skywalker.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Tests the options that set several values at once. */
@@ -14,6 +18,24 @@ class OptionsTest {
 
   private static final List<Member> MEMBERS =
       List.of(Member.parse("1=127.0.0.1:7001"), Member.parse("2=127.0.0.1:7002"));
+
+  @Test
+  void onlyANodeOnLoopbackFoundsAClusterByDefault() {
+    Function<String, NodeOptions.Builder> at =
+        address ->
+            NodeOptions.builder()
+                .dataDirectory(Path.of("unused"))
+                .managed(ManagedOptions.builder().address(address).join(address).build());
+
+    assertTrue(at.apply("127.0.0.1:1").build().mayFound());
+    assertFalse(at.apply("127.0.0.1:1").mayFound(false).build().mayFound());
+    assertFalse(at.apply("127.0.0.1:1").listen(new InetSocketAddress(1)).build().mayFound());
+    assertFalse(at.apply("192.0.2.1:1").build().mayFound());
+    assertFalse(
+        at.apply("192.0.2.1:1").listen(new InetSocketAddress("127.0.0.1", 1)).build().mayFound(),
+        "behind a proxy");
+    assertTrue(at.apply("192.0.2.1:1").mayFound(true).build().mayFound());
+  }
 
   @Test
   void foundingMembersSetTheFoundingMembership() {

@@ -220,6 +220,10 @@ public final class PaxosNode implements Node {
       resources.close();
       throw failed;
     }
+    String unfounded = resources.founding().obstacle();
+    if (unfounded != null) {
+      log.warn("Node {} waits: {}.", options.self(), unfounded);
+    }
     this.peers = connected;
     this.groups = nodeGroups.registry;
     BackupCalls backups = new BackupCalls(this, resources, peers);

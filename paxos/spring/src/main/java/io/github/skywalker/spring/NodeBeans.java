@@ -73,7 +73,7 @@ class NodeBeans {
   Node skywalkerNode(NodeOptions options) throws IOException {
     if (setup.isAlone()) {
       log.warn(
-          "skywalker.join is not set, so this process runs alone: it wins every election and"
+          "skywalker.join is \"alone\", so this process runs alone: it wins every election and"
               + " gets every lock, and its data ends with it.");
     }
     try {

@@ -1,5 +1,7 @@
 package io.github.skywalker.spring;
 
+import java.util.List;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
@@ -12,8 +14,11 @@ final class Role {
 
   static boolean isClient(Environment environment) {
     Binder binder = Binder.get(environment);
+    List<String> join =
+        binder.bind("skywalker.join", Bindable.listOf(String.class)).orElseGet(List::of);
     return binder.bind("skywalker.client", Boolean.class).orElseGet(() -> false)
-        && binder.bind("skywalker.join", String[].class).orElseGet(() -> new String[0]).length > 0;
+        && !join.isEmpty()
+        && !join.equals(Setup.ALONE);
   }
 
   /** Refuses a start in another role than the one for which AOT processing has selected beans. */

@@ -26,28 +26,28 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns the properties into the options of the library. */
 record Setup(SkywalkerProperties properties) {
+  /** The value of {@code join} with which a process runs without others. */
+  static final List<String> ALONE = List.of("alone");
+
   private static final int DEFAULT_REPLICAS = 3;
 
   /** Allows values of the default size, and keeps the temporary directory small. */
   private static final int SEGMENT_BYTES_ALONE = 8 << 20;
 
-  /** Refuses the properties of a cluster without {@code join}: each process would run every job. */
+  /**
+   * Refuses a missing or empty {@code join}: if that meant alone, each process would run each job.
+   */
   boolean isAlone() {
-    boolean isForCluster =
-        properties.client()
-            || properties.ephemeral()
-            || properties.address() != null
-            || properties.dataDirectory() != null
-            || !properties.mayFound();
-    List<String> join =
-        isForCluster
-            ? Property.required(
-                "join",
-                properties.join(),
-                "Other properties describe a cluster. To run alone nevertheless, set it to an empty"
-                    + " value.")
-            : properties.join();
-    return join == null || join.isEmpty();
+    List<String> join = properties.join();
+    if (join == null || join.stream().allMatch(String::isBlank)) {
+      throw Property.invalid(
+          "join",
+          null,
+          "It is missing or empty. Name the same three nodes in all processes. In a test or on your"
+              + " own computer, set skywalker.join=alone: the process then gets every lock,"
+              + " whatever other processes do.");
+    }
+    return join.equals(ALONE);
   }
 
   /**
@@ -87,7 +87,7 @@ record Setup(SkywalkerProperties properties) {
       Property.set("join", join(), all -> managed.join(all));
       Property.set("listen", properties.listen(), own -> node.listen(Property.localAddress(own)));
       Property.set("tls", tls(), node::tls);
-      managed.mayFound(properties.mayFound());
+      Property.set("may-found", properties.mayFound(), node::mayFound);
     }
     Property.set("cluster-name", properties.clusterName(), node::clusterName);
     Property.set("zone", properties.zone(), managed::zone);

@@ -13,10 +13,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * SkywalkerCustomizer} sets all other options. Programs do not create these records; later versions
  * add components.
  *
- * @param join the addresses of some nodes, the same in all processes. Without them, the process
- *     runs alone, with a free port on the loopback address and a temporary directory. It then
- *     ignores {@code client}, {@code ephemeral}, {@code address}, {@code listen}, {@code
- *     dataDirectory}, {@code mayFound}, {@code replicas} and {@code tls}.
+ * @param join the addresses of some nodes, the same in all processes; required. With the value
+ *     {@code alone}, the process runs alone, with a free port on the loopback address and a
+ *     temporary directory. It then ignores {@code client}, {@code ephemeral}, {@code address},
+ *     {@code listen}, {@code dataDirectory}, {@code mayFound}, {@code replicas} and {@code tls}.
  * @param client whether the process is a client, and not a node. A client uses only {@code join},
  *     {@code clusterName}, {@code zone}, {@code tls} and {@code coordination}.
  * @param ephemeral whether the process gets a new address and an empty disk at each start; see
@@ -27,12 +27,12 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param dataDirectory the directory of this node, which must outlast restarts; required for a node
  * @param clusterName the name of the cluster. Default: {@code skywalker}.
  * @param zone the rack or availability zone of this process
- * @param mayFound see {@link io.github.skywalker.api.ManagedOptions#mayFound}
+ * @param mayFound see {@link io.github.skywalker.api.NodeOptions#mayFound}
  * @param maxClients the number of clients that this node accepts. They may use all groups and their
  *     feeds.
  * @param replicas the number of replicas of the groups that the starter creates. Default: the
  *     number of addresses in {@code join}, but at most 3; 3 for ephemeral processes, of which this
- *     many found the cluster.
+ *     many found the cluster if they may.
  * @param groups the groups that the nodes create, each with the name of its type's bean
  * @param coordination the elections, locks and map
  * @param tls the certificate of this process. Default: no TLS.
@@ -48,7 +48,7 @@ public record SkywalkerProperties(
     @Nullable Path dataDirectory,
     @Nullable String clusterName,
     @Nullable String zone,
-    @DefaultValue("true") boolean mayFound,
+    @Nullable Boolean mayFound,
     int maxClients,
     @Nullable Integer replicas,
     @DefaultValue Map<String, String> groups,

@@ -39,13 +39,13 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The test of an application, which has the properties of production and no {@code join}. */
+/** The test of an application, which has the properties of production and runs alone. */
 @Tag("extended")
 @Tag("real-time")
 @SpringBootTest(
     classes = AloneTest.Application.class,
     properties = {
-      "skywalker.join=",
+      "skywalker.join=alone",
       "skywalker.data-directory=target/never-used",
       "skywalker.may-found=false",
       "skywalker.replicas=3",

@@ -23,6 +23,8 @@ final class Applications {
   /** The properties that each test needs in order to read the health. */
   static final String EXPOSE_HEALTH = "management.endpoints.jmx.exposure.include=health";
 
+  static final String ALONE = "skywalker.join=alone";
+
   static final String JMX = "spring.jmx.enabled=true";
 
   @EnableAutoConfiguration

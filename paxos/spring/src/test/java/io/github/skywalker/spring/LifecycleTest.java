@@ -70,7 +70,8 @@ class LifecycleTest {
 
   @Test
   void aPrimaryCoordinationOfTheApplicationHasPrecedence() {
-    ConfigurableApplicationContext context = applications.start(List.of(), Preferred.class);
+    ConfigurableApplicationContext context =
+        applications.start(List.of(Applications.ALONE), Preferred.class);
     assertSame(context.getBean("preferred"), context.getBean(Coordination.class));
   }
 
@@ -79,7 +80,8 @@ class LifecycleTest {
   void aStoppedContextLeadsNothingUntilItStartsAgain(String bean) throws Exception {
     ConfigurableApplicationContext context =
         applications.start(
-            List.of("spring.main.lazy-initialization=" + bean.equals("second")), Second.class);
+            List.of(Applications.ALONE, "spring.main.lazy-initialization=" + bean.equals("second")),
+            Second.class);
     assertSame(context.getBean("skywalkerCoordination"), context.getBean(Coordination.class));
     Coordination coordination = context.getBean(bean, Coordination.class);
     Candidacy candidacy = coordination.campaign("reports");
@@ -132,7 +134,8 @@ class LifecycleTest {
 
   @Test
   void aJobKeepsItsTermOnASchedulerThatIsNoBean() throws Exception {
-    ConfigurableApplicationContext context = applications.start(List.of(), OwnScheduler.class);
+    ConfigurableApplicationContext context =
+        applications.start(List.of(Applications.ALONE), OwnScheduler.class);
     Job job = context.getBean(Job.class);
     assertTrue(job.running.await(30, SECONDS));
     assertTermLastsUntil(job.end::countDown, job.candidacy, context);
@@ -151,7 +154,10 @@ class LifecycleTest {
   void aJobThatWasPassedToAnExecutorKeepsTheTerm(String bean) throws Exception {
     ConfigurableApplicationContext context =
         applications.start(
-            List.of("spring.threads.virtual.enabled=true", "spring.task.execution.mode=force"),
+            List.of(
+                Applications.ALONE,
+                "spring.threads.virtual.enabled=true",
+                "spring.task.execution.mode=force"),
             OwnExecutor.class);
     Candidacy candidacy = context.getBean(Coordination.class).campaign("reports");
     Await.seconds(30).until(() -> candidacy.leadership().isPresent());

@@ -72,7 +72,7 @@ class PropertiesPageTest {
   @Test
   void theDefaultsOnThePageAreThoseOfANode() throws IOException {
     Map<String, String> required =
-        Map.of("skywalker.join", "a:1,b:1,c:1,d:1", "skywalker.address", "a:1");
+        Map.of("skywalker.join", "a:1,b:1,c:1,d:1", "skywalker.address", "192.0.2.1:1");
     SkywalkerProperties properties =
         new Binder(new MapConfigurationPropertySource(required))
             .bindOrCreate("skywalker", SkywalkerProperties.class);
@@ -85,7 +85,7 @@ class PropertiesPageTest {
             "ephemeral", managed.ephemeral(),
             "cluster-name", node.clusterName(),
             "zone", managed.zone(),
-            "may-found", managed.mayFound(),
+            "may-found", node.mayFound() ? "true" : "only on loopback",
             "max-clients", managed.maxClients(),
             "replicas", "the nodes in join, at most " + setup.replicas(),
             "coordination.lease", CoordinationOptions.DEFAULT.lease().toSeconds() + "s",

@@ -60,9 +60,18 @@ class PropertiesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"client=true", "address=a:1", "data-directory=d", "may-found=false"})
-  void aPropertyOfAClusterNeedsJoin(String property) {
-    assertRefused(List.of("skywalker." + property), "skywalker.join", "describe a cluster");
+  @ValueSource(
+      strings = {
+        "zone=a",
+        "join=",
+        "join=${UNSET:}",
+        "join=${UNSET:},${UNSET:}",
+        "client=true",
+        "ephemeral=true",
+        "address=a:1"
+      })
+  void aMissingOrEmptyJoinNeverLetsAProcessRunAlone(String property) {
+    assertRefused(List.of("skywalker." + property), "skywalker.join", "skywalker.join=alone");
   }
 
   @ParameterizedTest
@@ -75,6 +84,7 @@ class PropertiesTest {
           skywalker.listen=7001                 | skywalker.listen             | host:port
           skywalker.join=a:1,b                  | skywalker.join               | host:port
           skywalker.cluster-name=               | skywalker.cluster-name       | skywalker.cluster-name must
+          skywalker.join=alone,a:1              | skywalker.join               | host:port
           skywalker.zone=                       | skywalker.zone               | length
           skywalker.may-found=perhaps           | skywalker.may-found          | perhaps
           skywalker.max-clients=-1              | skywalker.max-clients        | at least 0
@@ -129,6 +139,7 @@ class PropertiesTest {
   private static Jvm withoutOptionalLibraries(String... arguments) {
     Pattern optional = Pattern.compile("shedlock|actuator|boot-health|boot-.*micrometer|admin");
     return Jvm.of(Plain.class, (Object[]) arguments)
+        .arguments(List.of("--" + Applications.ALONE))
         .classPath(
             Stream.of(Jvm.CLASS_PATH.split(File.pathSeparator, -1))
                 .filter(entry -> !optional.matcher(entry).find())
@@ -136,7 +147,7 @@ class PropertiesTest {
   }
 
   @Test
-  void anApplicationWithoutPropertiesAndOptionalLibrariesRunsAndLeavesNoFiles() throws Exception {
+  void anApplicationWithOnePropertyAndNoOptionalLibrariesRunsAndLeavesNoFiles() throws Exception {
     String log = withoutOptionalLibraries().run(directory.resolve("log"));
 
     assertTrue(log.contains("this process runs alone"), log);
@@ -196,6 +207,7 @@ class PropertiesTest {
         applications
             .start(
                 List.of(
+                    Applications.ALONE,
                     "skywalker.admin.address=" + Applications.freeAddress(),
                     "skywalker.admin.host-names=peers,peers.shop"))
             .getBean(AdminServer.class);
@@ -216,8 +228,10 @@ class PropertiesTest {
   @Test
   void onlyAnApplicationThatRunsAloneAvoidsAnAdminPortInUse() {
     String admin = "skywalker.admin.address=" + Applications.freeAddress();
-    AdminServer first = applications.start(List.of(admin)).getBean(AdminServer.class);
-    AdminServer second = applications.start(List.of(admin)).getBean(AdminServer.class);
+    AdminServer first =
+        applications.start(List.of(Applications.ALONE, admin)).getBean(AdminServer.class);
+    AdminServer second =
+        applications.start(List.of(Applications.ALONE, admin)).getBean(AdminServer.class);
     assertNotEquals(first.address().getPort(), second.address().getPort());
     assertEquals(first.address().getAddress(), second.address().getAddress());
     assertRefused(applications.ofNode(0, admin), "skywalker.admin.address", "Cannot listen");

@@ -154,6 +154,7 @@ public final class Group {
             () -> resources.loops().ofQueries(id),
             advance, // The node watches only the groups with news.
             replica::awaitsState,
+            resources.founding()::obstacle,
             this::step);
     this.checkpointing =
         kept == null
@@ -276,6 +277,11 @@ public final class Group {
     @Override
     public long unappliedBytes() {
       return applier.queue().unappliedBytes();
+    }
+
+    @Override
+    public @Nullable String whyNotFounded() {
+      return services.resources().founding().obstacle();
     }
 
     @Override

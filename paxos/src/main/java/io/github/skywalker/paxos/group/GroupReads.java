@@ -145,6 +145,7 @@ public final class GroupReads {
   private final Clock clock;
   private final Applier applier;
   private final BooleanSupplier awaitsState;
+  private final Supplier<@Nullable String> whyNotFounded;
   private final Consumer<Event> step;
   private final Quota places;
   private final SpillStore results;
@@ -198,9 +199,11 @@ public final class GroupReads {
       Supplier<Executor> queryLane,
       Runnable onSlowRead,
       BooleanSupplier awaitsState,
+      Supplier<@Nullable String> whyNotFounded,
       Consumer<Event> step) {
     this.onSlowRead = onSlowRead;
     this.awaitsState = awaitsState;
+    this.whyNotFounded = whyNotFounded;
     this.queryLane = queryLane;
     this.results = results;
     this.context = context;
@@ -230,6 +233,10 @@ public final class GroupReads {
       @Nullable Callable<?> function,
       boolean isOfLibrary) {
     long nanos = Objects.requireNonNullElse(timeout, context.options().proposeTimeout()).toNanos();
+    String unfounded = whyNotFounded.get();
+    if (unfounded != null) {
+      return CompletableFuture.failedFuture(failure(Status.UNAVAILABLE, unfounded));
+    }
     if (context.isWitness() || !places.take(0)) {
       return CompletableFuture.failedFuture(refusal());
     }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>The node is closed, or the group is not open on it: INVALID_NODE.
  *   <li>This node is a witness: INVALID_NODE.
- *   <li>The group has halted, or does not vote on this node: UNAVAILABLE.
+ *   <li>The group has halted, is not founded, or does not vote on this node: UNAVAILABLE.
  *   <li>The stored state of a machine may be from another history: UNAVAILABLE.
  *   <li>This node is not a member of the group, and followers do not propose: INVALID_NODE.
  *   <li>Too many proposals of this node are neither executed nor cancelled: OVERLOADED.
@@ -100,6 +100,11 @@ public final class ProposalCheck {
 
     /** See {@link StoredStateCheck#isOpen}. */
     boolean doubtsStoredState();
+
+    /** See {@link io.github.skywalker.paxos.runtime.StaticFounding#obstacle}. */
+    default @Nullable String whyNotFounded() {
+      return null;
+    }
 
     /** Returns the time until a majority of the nodes can have answered. */
     long roundTripNanos();
@@ -282,8 +287,9 @@ public final class ProposalCheck {
     if (isWitness) {
       return refused(Status.INVALID_NODE, now.master(), NoMachine.refusal(labels.ofNode(node)));
     }
-    if (now.haltReason() != null) {
-      return ProposeResult.of(Status.UNAVAILABLE, now.haltReason());
+    String unavailable = whyUnavailable(now);
+    if (unavailable != null) {
+      return ProposeResult.of(Status.UNAVAILABLE, unavailable);
     }
     if (facts.doubtsStoredState()) {
       return ProposeResult.of(Status.UNAVAILABLE, STATE_IN_DOUBT);
@@ -326,6 +332,10 @@ public final class ProposalCheck {
       return refused(Status.NOT_MASTER, master, "this node is not master");
     }
     return refusalByLag();
+  }
+
+  private @Nullable String whyUnavailable(GroupView now) {
+    return now.haltReason() != null ? now.haltReason() : facts.whyNotFounded();
   }
 
   private @Nullable ProposeResult refusalByLag() {
@@ -381,8 +391,9 @@ public final class ProposalCheck {
     if (isWitness) {
       return refused(Status.INVALID_NODE, now.master(), NoMachine.refusal(labels.ofNode(node)));
     }
-    if (now.haltReason() != null) {
-      return ProposeResult.of(Status.UNAVAILABLE, now.haltReason());
+    String unavailable = whyUnavailable(now);
+    if (unavailable != null) {
+      return ProposeResult.of(Status.UNAVAILABLE, unavailable);
     }
     if (!isMember(now.membership())) {
       return notMember(now);

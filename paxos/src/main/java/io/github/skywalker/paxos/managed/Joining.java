@@ -19,6 +19,7 @@ import io.github.skywalker.paxos.managed.catalog.Members;
 import io.github.skywalker.paxos.managed.placement.WitnessBounds;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.OlderCluster;
+import io.github.skywalker.paxos.runtime.StaticFounding;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
@@ -76,10 +77,7 @@ final class Joining {
   private static final int MAX_EPHEMERAL_FOUNDERS = 3;
 
   private static final String AWAITS_ORDER =
-      "it may only join an existing cluster ("
-          + OptionNames.of("ManagedOptions.mayFound")
-          + "). If the cluster is new, run"
-          + " \"skywalker init\" once";
+      "it founds a cluster only on request (" + OptionNames.of("ManagedOptions.mayFound") + ")";
 
   private static final Logger log = LoggerFactory.getLogger(Joining.class);
 
@@ -153,7 +151,7 @@ final class Joining {
     this.clock = resources.clock();
     this.joined = joined;
     this.delayNanos = options.foundingDelay().toNanos();
-    this.mayFound = options.mayFound();
+    this.mayFound = options.mayFound().orElseGet(resources.options()::mayFound);
     this.order = new FoundingOrder(clock, delayNanos);
     this.reportedAt =
         clock.nanos() - REPORT_NANOS + (delayNanos == 0 ? MAX_ROUND_NANOS : delayNanos / 2);
@@ -167,13 +165,6 @@ final class Joining {
     NodeCard stored = cluster.card();
     if (stored != null) {
       joined.accept(stored);
-    }
-    if (mayFound && delayNanos > 0) {
-      log.info(
-          "With these options, empty nodes create a cluster themselves, so lost disks can cause a"
-              + " second cluster. In production, set {}. A new cluster is then founded with the"
-              + " operation \"init\".",
-          OptionNames.of("ManagedOptions.mayFound(false), or the option --join-only"));
     }
     call();
   }
@@ -441,6 +432,7 @@ final class Joining {
 
     private final List<String> obstacles = new ArrayList<>();
     private final List<Address> silent = new ArrayList<>();
+    private boolean needsOrder = !mayFound;
 
     CompletableFuture<Address> ask(Address address) {
       return network
@@ -460,6 +452,7 @@ final class Joining {
     }
 
     private void answered(Address address, NodeCard card) {
+      needsOrder |= card.getAwaitsOrder();
       if (isValid(card) && !card.getClusterId().isEmpty()) {
         foundCluster(address, card);
       }
@@ -520,10 +513,12 @@ final class Joining {
       if (obstacles.isEmpty() && isFresh && empty.firstKey() == resources.nodeId()) {
         found(empty.values());
       } else {
+        boolean advises = needsOrder && !order.isInForce() && ofClusters.isEmpty();
         report(
             obstacles.isEmpty()
                 ? "the nodes at the join addresses are founding it"
-                : String.join("; ", obstacles));
+                : String.join("; ", obstacles)
+                    + (advises ? ". " + StaticFounding.advice(resources.options()) : ""));
       }
     }
   }

@@ -265,8 +265,13 @@ public final class GroupRegistry {
     }
   }
 
-  /** Runs a task when other nodes have had the chance to exclude this one. Rules S4, S5. */
+  /** Runs a task when the cluster is founded, and this node is checked. Rule S9. */
   private void whenChecked(List<Group> opened, List<GroupOptions> theirs, Runnable then) {
+    resources.founding().whenAllowed(() -> check(opened, theirs, then));
+  }
+
+  /** Runs a task when other nodes have had the chance to exclude this one. Rules S4, S5. */
+  private void check(List<Group> opened, List<GroupOptions> theirs, Runnable then) {
     Runnable check =
         () -> peers.startCheck.whenAnswered(peersOf(opened), electionNanos(theirs), then);
     if (resources.storage().boot() == 1

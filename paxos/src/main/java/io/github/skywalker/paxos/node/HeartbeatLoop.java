@@ -28,6 +28,7 @@ import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.Mailbox;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.StaticFounding;
 import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
 import io.github.skywalker.paxos.runtime.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec;
@@ -68,6 +69,7 @@ final class HeartbeatLoop {
   private final Loops loops;
   private final RunLoop loop;
   private final Clock clock;
+  private final StaticFounding founding;
   private final Network network;
   private final Map<Integer, Group> groups;
   private final PeerDirectory peerDirectory;
@@ -137,6 +139,7 @@ final class HeartbeatLoop {
     this.periodNanos = resources.options().heartbeatPeriod().toNanos();
     this.loops = resources.loops();
     this.loop = loops.ofHeartbeats();
+    this.founding = resources.founding();
     this.clock = resources.clock();
     this.log = resources.storage().log();
     this.changes = resources.changes();
@@ -273,6 +276,9 @@ final class HeartbeatLoop {
   }
 
   private void send(int node, Heartbeats.Heartbeat beat) {
+    if (!founding.isAllowed()) {
+      return; // A heartbeat ends the wait of the other founders. Rule S9.
+    }
     FullDisks.Space space = peers.fullDisks.spaceOf(self);
     FullTargets full = peers.shortages.fullTargets(self);
     Heartbeat.Builder out =

@@ -234,6 +234,7 @@ public final class NodeGroups {
     peers.exclusion.whenExcluded(
         () -> {
           heartbeatLoop.stop();
+          resources.founding().abandon();
           peers.close();
         });
     registry.openAll(

@@ -4,7 +4,9 @@ import com.google.common.collect.Collections2;
 import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.Status;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.controllers.health.FactReader;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
@@ -30,12 +32,16 @@ import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.NodeStorage;
 import io.github.skywalker.paxos.runtime.PacedQueue;
+import io.github.skywalker.paxos.runtime.StaticFounding;
 import io.github.skywalker.paxos.runtime.codec.HeartbeatCodec;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Envelope.MessageCase;
 import io.github.skywalker.util.Clock;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The second stage of a node: its network, the admission of other nodes, and its knowledge of them.
@@ -45,6 +51,10 @@ import java.util.Collection;
  */
 public final class NodePeers {
 
+  /** The time for which the request to found static groups waits for the other founders. */
+  private static final long FOUNDERS_NANOS = 10_000_000_000L;
+
+  private final NodeResources resources;
   public final MessageRouter router;
   public final Network network;
   public final PeerAdmission admission;
@@ -78,6 +88,7 @@ public final class NodePeers {
    * @param open a view of the groups that will be open on the node
    */
   public NodePeers(NodeResources resources, OpenGroups open) throws IOException {
+    this.resources = resources;
     Collection<Group> groups = open.values();
     this.hosted =
         new PeerGroups(
@@ -178,6 +189,14 @@ public final class NodePeers {
   }
 
   private void receivedHeartbeat(int node, int boot, Envelope message) {
+    StaticFounding founding = resources.founding();
+    // A waiting node sends only probes, without links. A witness never waits. Rule S9.
+    if (!founding.isAllowed()
+        && message.getHeartbeat().hasLinks()
+        && founding.otherFounders().contains(node)
+        && !grants.isWitness(node)) {
+      resources.loops().ofHeartbeats().execute(founding::allow);
+    }
     admission.reported(node, message.getHeartbeat());
     clocks.heardJump(node, message.getHeartbeat().getClockJumpMillis());
     fullDisks.set(
@@ -193,6 +212,43 @@ public final class NodePeers {
         .liveness()
         .connected(node, message -> network.send(node, Network.Lane.PROMPT, message));
     startCheck.answered(node);
+  }
+
+  /**
+   * Founds the static groups that wait for it. Each other founder must answer first, because one
+   * that knows an earlier directory of this node excludes it. Rule S9.
+   */
+  public CompletableFuture<Void> foundStaticGroups() {
+    StaticFounding founding = resources.founding();
+    if (founding.isAllowed()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<Void> founded = calls.begin();
+    Set<Integer> others = founding.otherFounders();
+    startCheck.whenAnswered(
+        others,
+        FOUNDERS_NANOS,
+        () -> {
+          Set<Integer> silent = startCheck.silentAmong(others);
+          if (silent.isEmpty() && exclusion.reason() == null) {
+            founding.allow();
+          }
+          if (founding.isAllowed()) {
+            founded.complete(null);
+          } else {
+            founded.completeExceptionally(
+                new NodeException(
+                    Status.UNAVAILABLE,
+                    "the founders " + resources.labels().ofNodes(silent) + " have not answered"));
+          }
+        });
+    return founded.exceptionallyCompose(
+        failed ->
+            CompletableFuture.failedFuture(
+                new NodeException(
+                    Status.UNAVAILABLE,
+                    "No cluster was founded: "
+                        + Objects.requireNonNullElse(exclusion.reason(), failed.getMessage()))));
   }
 
   /** Closes all connections, and fails the calls that wait for peers. Can be called again. */

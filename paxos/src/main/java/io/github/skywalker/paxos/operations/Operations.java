@@ -464,13 +464,11 @@ public final class Operations {
                 "each shard has its own members. \"drain\" moves all replicas of a node"),
         changes(
                 "init",
-                "Founds a new cluster of nodes that never found one by themselves.",
+                "Founds a new cluster. Run it once, and never after a loss of disks.",
                 (node, request) ->
                     node.control()
-                        .catalog()
                         .foundCluster()
                         .thenApply(id -> List.of(new Row().with("cluster", id))))
-            .onlyManaged()
             .says("The node belongs to the cluster {cluster}."),
         changesCatalog(
                 "pause-moves",

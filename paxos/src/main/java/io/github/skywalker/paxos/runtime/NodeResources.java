@@ -34,6 +34,7 @@ public final class NodeResources {
   private final LogObserver written;
   private final BoundAddress address;
   private final NodeStorage storage;
+  private final StaticFounding founding;
   private final LogWriter writer;
   private final MachineShare machineShare;
   private final StoredResults storedResults;
@@ -72,6 +73,7 @@ public final class NodeResources {
       throw failed;
     }
     this.address = bound;
+    this.founding = new StaticFounding(options, storage.log().groups().isEmpty());
     this.machineShare = shareOfVolume();
     this.storedResults = new StoredResults(storage.requestIds(), storage.recentOutputs());
     int batchBytes = Math.min(LogWriter.DEFAULT_MAX_BATCH_BYTES, options.segmentBytes() / 4);
@@ -135,6 +137,10 @@ public final class NodeResources {
 
   public NodeStorage storage() {
     return storage;
+  }
+
+  public StaticFounding founding() {
+    return founding;
   }
 
   public LogWriter writer() {

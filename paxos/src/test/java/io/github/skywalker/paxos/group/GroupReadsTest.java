@@ -109,6 +109,7 @@ class GroupReadsTest {
           () -> queryTasks::add,
           () -> {},
           () -> false,
+          () -> null,
           steps::add);
 
   private CompletableFuture<String> askCaptured(List<String> calls) {

@@ -56,15 +56,15 @@ final class JoinFlags {
 
   @Option(
       names = "--join-only",
-      description =
-          "with --join: found a cluster only by \"journey shell init\"; use it in production")
+      description = "with --join: found a cluster only by \"journey shell init\", also on loopback")
   private boolean joinsOnly;
 
   @Option(
       names = "--found-at-once",
       description =
-          "with --join: do not wait 4 s for an existing cluster before a new one is founded; for"
-              + " a cluster without servers other than those in --join")
+          "with --join: found a cluster at once if the servers in --join are empty, without"
+              + " \"journey shell init\"; for tests, because lost disks then cause a second"
+              + " cluster")
   private boolean foundsAtOnce;
 
   /** Checks the options. Returns null without {@code --join}. */

@@ -54,7 +54,7 @@ final class ServerCommand implements Callable<Integer> {
 
   @Option(
       names = "--join-only",
-      description = "founds a cluster only by \"skywalker init\"; use it in production")
+      description = "founds a cluster only by \"skywalker init\", also on loopback")
   private boolean joinsOnly;
 
   @Option(names = "--data", paramLabel = "DIR", description = "default: ${DEFAULT-VALUE}")
@@ -79,13 +79,15 @@ final class ServerCommand implements Callable<Integer> {
     Address own = Address.parse(address);
     Optional<AdminOptions> page = admin.options(own.host(), null).get();
     NodeOptions.Builder options = tuning.nodeOptions().dataDirectory(data);
+    if (joinsOnly) {
+      options.mayFound(false);
+    }
     RocksEngine engine = startEngine();
     ManagedOptions managed =
         ManagedOptions.builder()
             .address(address)
             .zone(zone)
             .join(join)
-            .mayFound(!joinsOnly)
             .groupType(
                 "ledger",
                 RocksGroupType.of(

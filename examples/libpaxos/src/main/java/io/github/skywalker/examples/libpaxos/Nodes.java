@@ -132,6 +132,7 @@ final class Nodes {
         .retryPeriod(configuration.proposerTimeout)
         .onHalt((id, reason) -> deliveries.failure.complete("Stopped: " + reason));
     return NodeOptions.builder()
+        .mayFound(true) // LibPaxos has no step that founds a cluster.
         .self(self)
         .clusterName("libpaxos")
         .dataDirectory(data)

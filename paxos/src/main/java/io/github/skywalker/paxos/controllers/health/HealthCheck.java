@@ -17,6 +17,7 @@ import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Tenure;
 import io.github.skywalker.paxos.runtime.NodeLabels;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.StaticFounding;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -132,6 +133,7 @@ public final class HealthCheck {
   private final Symptoms symptoms;
   private final Supplier<List<Health.Problem>> otherWarnings;
   private final NodeLabels labels;
+  private final StaticFounding founding;
   private volatile Managed managed = NO_CLUSTER;
 
   /**
@@ -152,6 +154,7 @@ public final class HealthCheck {
     this.symptoms = symptoms;
     this.otherWarnings = otherWarnings;
     this.labels = resources.labels();
+    this.founding = resources.founding();
     this.suspects =
         resources
             .changes()
@@ -233,6 +236,13 @@ public final class HealthCheck {
    * @param isComplete false to end at the first group that keeps the node from being ready
    */
   private Assessment assess(boolean isComplete) {
+    String unfounded = founding.obstacle();
+    if (unfounded != null) { // All other problems follow from this one.
+      return new Assessment(
+          List.of(Case.refusal(groups.keySet().stream().sorted().toList(), unfounded, false)),
+          false,
+          false);
+    }
     // Read first: the groups that the start of a managed node opens or gives up are then complete.
     List<Case> cases = new ArrayList<>(ofNode().stream().toList());
     for (Unopened each : managed.unopened().toList()) {

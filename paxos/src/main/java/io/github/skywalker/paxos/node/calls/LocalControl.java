@@ -259,6 +259,15 @@ public final class LocalControl implements NodeControl {
 
   /* Groups, formats and time. */
 
+  CompletableFuture<String> foundCluster() {
+    Catalog catalog = catalog();
+    return peers
+        .foundStaticGroups()
+        .thenCompose(
+            founded ->
+                catalog == null ? completedFuture(options.clusterName()) : catalog.foundCluster());
+  }
+
   CompletableFuture<Void> createGroup(GroupOptions group) {
     try {
       options.checkFits(group);

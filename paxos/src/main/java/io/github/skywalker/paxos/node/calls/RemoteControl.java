@@ -172,6 +172,11 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
   }
 
   @Override
+  public CompletableFuture<String> foundCluster() {
+    return local.foundCluster();
+  }
+
+  @Override
   public CompletableFuture<Void> createGroup(GroupOptions options) {
     return local.createGroup(options);
   }

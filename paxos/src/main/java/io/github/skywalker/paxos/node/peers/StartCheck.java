@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.node.peers;
 
+import com.google.common.collect.Sets;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
@@ -66,6 +67,11 @@ public final class StartCheck {
     } else {
       loop.at(startedNanos + nanos, then);
     }
+  }
+
+  /** Returns the nodes that have not answered since the start. Thread: any. */
+  public Set<Integer> silentAmong(Set<Integer> nodes) {
+    return Sets.difference(nodes, answered).immutableCopy();
   }
 
   private void runAnswered() {

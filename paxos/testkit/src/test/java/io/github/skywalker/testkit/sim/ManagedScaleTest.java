@@ -169,6 +169,7 @@ class ManagedScaleTest {
             .groupType(ManagedHosts.TYPE, group -> group.machine(execution -> null))
             .build();
     return NodeOptions.builder()
+        .mayFound(true)
         .managed(managed)
         .dataDirectory(Path.of("/data").toAbsolutePath())
         .groupLoops(1)

@@ -87,8 +87,15 @@ final class WitnessCommand implements Callable<Integer> {
 
   @Option(
       names = "--join-only",
-      description = "with --join: found a cluster only by \"skywalker init\"; use it in production")
+      description = "with --join: found a cluster only by \"skywalker init\", also on loopback")
   private boolean joinsOnly;
+
+  @Option(
+      names = "--may-found",
+      description =
+          "with --join: found a cluster without \"skywalker init\", also beyond loopback; lost"
+              + " disks can then cause a second cluster")
+  private boolean mayFound;
 
   @Option(
       names = "--cluster",
@@ -226,7 +233,8 @@ final class WitnessCommand implements Callable<Integer> {
   }
 
   private void placeInStaticCluster(NodeOptions.Builder node) {
-    require(zone == null && !joinsOnly, "--zone and --join-only need --join");
+    require(
+        zone == null && !joinsOnly && !mayFound, "--may-found, --zone and --join-only need --join");
     require(id != null, "Give --id for a static cluster, or --join for a managed one");
     require(
         members == null ? followed != null && address != null : followed == null && address == null,
@@ -248,12 +256,10 @@ final class WitnessCommand implements Callable<Integer> {
     if (address == null || zone == null) {
       throw new IllegalArgumentException("--join needs --address and --zone");
     }
-    return ManagedOptions.builder()
-        .address(address)
-        .zone(zone)
-        .join(addresses)
-        .mayFound(!joinsOnly)
-        .build();
+    require(!joinsOnly || !mayFound, "Give either --join-only or --may-found");
+    ManagedOptions.Builder managed =
+        ManagedOptions.builder().address(address).zone(zone).join(addresses);
+    return (joinsOnly || mayFound ? managed.mayFound(mayFound) : managed).build();
   }
 
   private void setLimits(NodeOptions.Builder node) {

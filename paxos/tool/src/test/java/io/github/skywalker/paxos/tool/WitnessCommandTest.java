@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,7 +69,10 @@ class WitnessCommandTest {
     ManagedOptions managed = options("JOINER --join-only").managed().orElseThrow();
     assertEquals("c", managed.zone());
     assertEquals(Address.parseAll("127.0.0.1:7001"), managed.join());
-    assertFalse(managed.mayFound());
+    assertEquals(Optional.of(false), managed.mayFound());
+    assertEquals(Optional.empty(), options("JOINER").managed().orElseThrow().mayFound());
+    assertEquals(
+        Optional.of(true), options("JOINER --may-found").managed().orElseThrow().mayFound());
   }
 
   @Test

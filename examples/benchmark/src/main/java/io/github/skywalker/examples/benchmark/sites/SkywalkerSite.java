@@ -33,7 +33,7 @@ public final class SkywalkerSite {
       members.add(new Member(members.size() + 1, Site.HOST, site.relayPort()));
     }
     return new LocalNode(
-        NodeOptions.builder().listen(sites.get(id - 1).nodeAddress()),
+        NodeOptions.builder().mayFound(true).listen(sites.get(id - 1).nodeAddress()),
         members.get(id - 1),
         members,
         work,

@@ -178,10 +178,12 @@ public final class Server implements AutoCloseable {
               .zone(join.zone())
               .join(join.join().stream().map(Address::toString).toArray(String[]::new))
               .replaceAfter(join.replaceAfter())
-              .mayFound(join.mayFound())
               .groupType(HostedReplicas.TYPE, replicas);
       if (join.foundsAtOnce()) {
-        managed.foundingDelay(Duration.ZERO);
+        managed.mayFound(true).foundingDelay(Duration.ZERO);
+      }
+      if (!join.mayFound()) {
+        managed.mayFound(false);
       }
       NodeOptions.Builder builder =
           commonOptions(options).managed(managed.build()).maxFrameBytes(MANAGED_FRAME_BYTES);

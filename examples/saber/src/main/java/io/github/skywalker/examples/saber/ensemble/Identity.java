@@ -182,6 +182,7 @@ public final class Identity {
       group.follow(peers.isEmpty() ? List.of(self) : peers);
     } else {
       group.foundingMembers(founders);
+      node.mayFound(true); // The search of the server has decided that.
       node.seeds(peers.stream().filter(peer -> !founders.contains(peer)).toList());
     }
   }

@@ -50,6 +50,7 @@ public record NodeSettings(
   /** Returns the options that nodes with static and with managed groups share. */
   NodeOptions.Builder nodeOptions() {
     return NodeOptions.builder()
+        .mayFound(true)
         .clusterName(CLUSTER_NAME)
         .dataDirectory(data)
         .lease(lease)

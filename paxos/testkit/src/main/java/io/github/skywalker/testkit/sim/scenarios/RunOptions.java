@@ -68,6 +68,7 @@ final class RunOptions {
         NodeOptions.builder()
             .dataDirectory(Path.of("/data").toAbsolutePath())
             .lease(Duration.ofNanos(swarm.leaseNanos))
+            .mayFound(true) // The hosts are not on loopback.
             .groupLoops(swarm.groupLoops)
             .maxIncomingBytes(swarm.maxIncoming)
             .maxContendingGroups(swarm.maxContending)

@@ -92,6 +92,7 @@ public final class ClockJumpsRun {
             .maxElectionDelay(Duration.ofNanos(swarm.electionNanos))
             .build();
     return NodeOptions.builder()
+        .mayFound(true)
         .self(process.host().member())
         .dataDirectory(Path.of("/data").toAbsolutePath())
         .lease(Duration.ofNanos(swarm.leaseNanos))

@@ -11,8 +11,8 @@ import java.util.List;
  * @param join the servers at which a new server looks for the cluster, and which found it
  * @param replicas the number of replicas of each group, if this server founds the cluster
  * @param replaceAfter the time after which the replicas of a server that is down are replaced
- * @param mayFound whether this server may take part in the founding of a cluster
- * @param foundsAtOnce whether the founding omits the wait for calls of an existing cluster
+ * @param mayFound false if this server founds a cluster only on request, also on loopback
+ * @param foundsAtOnce whether the founding needs no request, and waits for no existing cluster
  */
 public record JoinOptions(
     List<Address> join,
