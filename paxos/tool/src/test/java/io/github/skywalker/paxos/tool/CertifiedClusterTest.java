@@ -64,12 +64,12 @@ class CertifiedClusterTest {
             .withTls(folder("tls/nodes/db1"))
             .withTokenFile(directory.resolve("tls/nodes/db1/admin-token"));
     try (Node node = PaxosNode.start(options);
-        AdminServer unused = AdminServer.start(node, page)) {
+        AdminServer admin = AdminServer.start(node, page)) {
       node.ready().join();
       assertEquals("shop", node.clusterName());
       run(
           "pause-moves --admin-ca tls/ca.pem --admin-token-file tls/admin-token --admin localhost:"
-              + adminPort);
+              + admin.address().getPort());
 
       try (Client lost = Client.builder(address).tls(folder("lost")).connect()) {
         assertEquals(1, lost.nodes().join().size());
