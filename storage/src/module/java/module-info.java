@@ -19,6 +19,5 @@ module io.github.skywalker.storage {
   exports io.github.skywalker.storage.index to
       io.github.skywalker.paxos;
   exports io.github.skywalker.storage.node to
-      io.github.skywalker.paxos,
-      io.github.skywalker.testkit;
+      io.github.skywalker.paxos;
 }

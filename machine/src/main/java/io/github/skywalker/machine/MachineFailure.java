@@ -3,7 +3,6 @@ package io.github.skywalker.machine;
 import io.github.skywalker.api.FailedCommand.Command;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Labels;
-import io.github.skywalker.util.ProcessShortage;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +40,7 @@ public record MachineFailure(
 
   /** Returns the resource whose lack the exception or one of its causes shows. */
   public Optional<String> lackedResource() {
-    return thrown == null ? Optional.empty() : ProcessShortage.lackedResource(thrown);
+    return thrown == null ? Optional.empty() : ExceptionText.lackedResource(thrown);
   }
 
   /** Returns the numbers of the commands. */

@@ -8,7 +8,6 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.storage.checkpoint.KeptFeed;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.ProcessShortage;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -135,7 +134,7 @@ public final class MachineFeed {
                       && point.lastCall() <= storedUpTo
                       && storedUpTo <= point.instance());
     } catch (IOException failed) {
-      if (ProcessShortage.lackedResource(failed).isPresent()) {
+      if (ExceptionText.lackedResource(failed).isPresent()) {
         throw failed;
       }
       log.warn("The feed is built from a checkpoint and the log: {}", failed.toString());

@@ -1,9 +1,11 @@
 package io.github.skywalker.util;
 
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -170,5 +172,21 @@ public final class ExceptionText {
     return bare.length() <= max
         ? bare
         : bare.substring(0, max / 2) + " … " + bare.substring(bare.length() - max / 2);
+  }
+
+  /**
+   * Returns the resource, such as "open files", whose lack the failure or one of its causes proves.
+   */
+  public static Optional<String> lackedResource(Throwable failure) {
+    for (Throwable cause : chainOf(failure)) {
+      if (cause instanceof NoDescriptorException) {
+        return Optional.of("open files");
+      } else if (cause instanceof AccessDeniedException) {
+        return Optional.of("permissions");
+      } else if (cause instanceof OutOfMemoryError) {
+        return Optional.of("memory");
+      }
+    }
+    return Optional.empty();
   }
 }

@@ -1,9 +1,7 @@
 package io.github.skywalker.util;
 
 import java.io.FileNotFoundException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
-import java.util.Optional;
 
 /**
  * Recognizes a lack of open files, memory or permissions, which says nothing about a file. Only the
@@ -14,7 +12,7 @@ public final class ProcessShortage {
 
   /** Returns whether the failure or one of its causes may come from a shortage. */
   public static boolean isCauseOf(Throwable failure) {
-    return lackedResource(failure).isPresent()
+    return ExceptionText.lackedResource(failure).isPresent()
         || ExceptionText.chainOf(failure).stream().anyMatch(ProcessShortage::isRefusedCall);
   }
 
@@ -24,21 +22,5 @@ public final class ProcessShortage {
   private static boolean isRefusedCall(Throwable cause) {
     return cause.getClass() == FileSystemException.class
         || (cause instanceof FileNotFoundException && Descriptors.areExhausted());
-  }
-
-  /**
-   * Returns the resource, such as "open files", whose lack the failure or one of its causes proves.
-   */
-  public static Optional<String> lackedResource(Throwable failure) {
-    for (Throwable cause : ExceptionText.chainOf(failure)) {
-      if (cause instanceof NoDescriptorException) {
-        return Optional.of("open files");
-      } else if (cause instanceof AccessDeniedException) {
-        return Optional.of("permissions");
-      } else if (cause instanceof OutOfMemoryError) {
-        return Optional.of("memory");
-      }
-    }
-    return Optional.empty();
   }
 }

@@ -540,7 +540,7 @@ final class Joining {
 
   /**
    * The cluster gets the newest format that all founders allow. The witnesses beyond the {@link
-   * WitnessBounds} join it like later nodes.
+   * WitnessBounds} join it like later nodes. Rule W9.
    */
   private void found(Collection<NodeCard> founders) {
     String id = HexFormat.of().formatHex(resources.world().freshDataId());

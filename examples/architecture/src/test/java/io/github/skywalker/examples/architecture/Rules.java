@@ -424,6 +424,7 @@ final class Rules {
                       || outermost.equals(ROOT + "util.NodeIds")
                       || outermost.equals(ROOT + "util.SmallLists")
                       || outermost.equals(ROOT + "util.Labels")
+                      || outermost.equals(ROOT + "util.NoDescriptorException")
                       || outermost.equals(ROOT + "util.ExceptionText"))
                   && usesOnlyPureTypes(type, asked));
       case "machine" -> usesOnlyPureTypes(type, asked);

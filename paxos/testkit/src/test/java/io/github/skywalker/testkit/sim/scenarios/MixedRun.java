@@ -53,8 +53,8 @@ import org.jspecify.annotations.NullMarked;
  *   <li>The loads of the chosen features begin, and an orchestrator plays the chosen {@link
  *       Deployments}.
  *   <li>The loads continue on all hosts, while the operator acts and the chosen faults occur.
- *   <li>The faults end. The operator finalizes the format, skips commands and completes the
- *       rollout. The cluster must converge, deliver everything, and become silent.
+ *   <li>The faults end. The operator skips commands, completes the rollout and finalizes the
+ *       format. The cluster must converge, deliver everything, and become silent.
  *   <li>A backup replaces the cluster, and all its instances are deleted.
  * </ol>
  *
@@ -318,11 +318,11 @@ final class MixedRun {
         host.kill();
       }
     }
-    if (!convergence.endFaults() || !finalizeFormat()) {
+    if (!convergence.endFaults()) {
       return false;
     }
     repair();
-    if (!convergence.await(0)) {
+    if (!finalizeFormat() || !convergence.await(0)) {
       return false;
     }
     for (ReferenceExecution group : releases.groups()) {
