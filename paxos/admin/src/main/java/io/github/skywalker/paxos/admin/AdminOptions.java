@@ -143,6 +143,18 @@ public record AdminOptions(
     return new AdminOptions(address, token, hostNames, files, tokenFile, readToken, readTokenFile);
   }
 
+  /**
+   * Returns these options with TLS and both tokens from the folder that {@code skywalker
+   * certificates} has written for a node.
+   *
+   * @throws IOException if a file with a token is unusable; the message names it
+   */
+  public AdminOptions withFolder(Path folder) throws IOException {
+    return withTls(TlsOptions.inFolder(folder))
+        .withTokenFile(folder.resolve("admin-token"))
+        .withReadTokenFile(folder.resolve("read-token"));
+  }
+
   /** Returns the options without the tokens. */
   @Override
   public String toString() {

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers the messages of one group to one name, a batch at a time. Each step follows from the
- * replica and the catalog, and is harmless if it is repeated or late. Rules O5 to O8, O14, O16.
+ * replica and the catalog, and is harmless if it is repeated or late. Rules O14, O16, O5 to O8.
  *
  * <p>Thread: the loop of the heartbeats.
  */

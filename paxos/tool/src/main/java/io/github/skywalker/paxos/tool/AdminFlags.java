@@ -57,7 +57,7 @@ public final class AdminFlags {
 
   @Option(
       names = "--admin-tls",
-      description = "the admin port uses HTTPS, with the certificate of --tls-cert")
+      description = "the admin port uses HTTPS, with the certificate of the node")
   private boolean usesTls;
 
   /** Creates the options with their defaults. */
@@ -77,7 +77,7 @@ public final class AdminFlags {
       throws IOException {
     if (usesTls && (port == null || tls == null)) {
       throw new IllegalArgumentException(
-          "--admin-tls needs " + PORT + ", --tls-cert, --tls-key and --tls-ca");
+          "--admin-tls needs " + PORT + ", and --tls or --tls-cert, --tls-key and --tls-ca");
     }
     if (port == null) {
       if (tokenFile != null) {

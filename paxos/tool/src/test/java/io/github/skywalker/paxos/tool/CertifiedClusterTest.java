@@ -60,9 +60,7 @@ class CertifiedClusterTest {
             .tls(folder("tls/nodes/db1"))
             .build();
     AdminOptions page =
-        AdminOptions.onLoopback(adminPort)
-            .withTls(folder("tls/nodes/db1"))
-            .withTokenFile(directory.resolve("tls/nodes/db1/admin-token"));
+        AdminOptions.onLoopback(adminPort).withFolder(directory.resolve("tls/nodes/db1"));
     try (Node node = PaxosNode.start(options);
         AdminServer admin = AdminServer.start(node, page)) {
       node.ready().join();
