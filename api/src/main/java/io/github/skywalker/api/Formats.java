@@ -18,12 +18,4 @@ package io.github.skywalker.api;
  *     release, and never falls. It is less than {@code used} only during a finalization, or after
  *     one that has failed.
  */
-public record Formats(int used, int newest, boolean isFinalized, int enabled) {
-
-  /**
-   * Creates formats in which {@code used} is enabled if it is finalized, and otherwise format 1.
-   */
-  public Formats(int used, int newest, boolean isFinalized) {
-    this(used, newest, isFinalized, isFinalized ? used : 1);
-  }
-}
+public record Formats(int used, int newest, boolean isFinalized, int enabled) {}
