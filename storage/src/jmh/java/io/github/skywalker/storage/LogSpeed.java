@@ -155,7 +155,7 @@ public class LogSpeed {
   /** Closes both. */
   @TearDown
   public void close() throws IOException {
-    writer.close();
+    JournalFixture.close(writer);
     loop.close();
     background.close();
     file.close();

@@ -126,7 +126,7 @@ final class BatchFormat {
       }
       long hash = 0;
       while (end - at >= RECORD_HEADER_BYTES) {
-        long length = recordLength(file, at);
+        long length = recordLength(file.getInt(at + 4), file.getInt(at + 8));
         if (length < RECORD_HEADER_BYTES || length > end - at) {
           return false;
         }
@@ -144,9 +144,9 @@ final class BatchFormat {
     }
   }
 
-  private static long recordLength(SegmentContent file, int at) throws IOException {
-    int headLength = file.getInt(at + 4) & MAX_HEAD_BYTES;
-    return (long) RECORD_HEADER_BYTES + headLength + file.getInt(at + 8);
+  /** Returns the length of a record, from the second and third field of its header. */
+  static long recordLength(int kindAndHead, int bodyLength) {
+    return (long) RECORD_HEADER_BYTES + (kindAndHead & MAX_HEAD_BYTES) + bodyLength;
   }
 
   /**
@@ -280,17 +280,10 @@ final class BatchFormat {
     return (int) crc.getValue();
   }
 
-  static int crcOf(CRC32C crc, ByteBuffer file, int offset, int length) {
-    crc.reset();
-    update(crc, file, offset, length);
+  static int crcOf(ByteBuffer bytes, int offset, int length) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes.array(), bytes.arrayOffset() + offset, length);
     return (int) crc.getValue();
-  }
-
-  /** Returns the head of the record at an offset. */
-  static byte[] head(ByteBuffer file, int offset) {
-    byte[] head = new byte[file.getInt(offset + 4) & MAX_HEAD_BYTES];
-    file.get(offset + RECORD_HEADER_BYTES, head);
-    return head;
   }
 
   /** Returns the head of a record in an intact batch. */
@@ -298,23 +291,10 @@ final class BatchFormat {
     return file.bytes(offset + RECORD_HEADER_BYTES, file.getInt(offset + 4) & MAX_HEAD_BYTES);
   }
 
-  /** Returns the body of the record at an offset. */
-  static byte[] body(ByteBuffer file, int offset) {
-    byte[] body = new byte[file.getInt(offset + 8)];
-    int headBytes = file.getInt(offset + 4) & MAX_HEAD_BYTES;
-    file.get(offset + RECORD_HEADER_BYTES + headBytes, body);
-    return body;
-  }
-
   /** Returns the body of a record in an intact batch. */
   static byte[] body(SegmentContent file, int offset) throws IOException {
     int headBytes = file.getInt(offset + 4) & MAX_HEAD_BYTES;
     return file.bytes(offset + RECORD_HEADER_BYTES + headBytes, file.getInt(offset + 8));
-  }
-
-  /** Returns the checksum of a record, without the four bytes of the checksum itself. */
-  static int recordCrc(CRC32C crc, long base, ByteBuffer file, int offset, int length) {
-    return crcOf(crc, file, offset + 4, length - 4) ^ salt(base);
   }
 
   /**
@@ -324,13 +304,5 @@ final class BatchFormat {
    */
   static int salt(long number) {
     return fold(mix(0, (int) number ^ (int) (number >>> 32)));
-  }
-
-  private static void update(CRC32C crc, ByteBuffer file, int offset, int length) {
-    if (file.hasArray()) {
-      crc.update(file.array(), file.arrayOffset() + offset, length);
-    } else {
-      crc.update(file.duplicate().limit(offset + length).position(offset));
-    }
   }
 }

@@ -6,7 +6,6 @@ import io.github.skywalker.util.ExceptionText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -112,8 +111,9 @@ final class HighWaterMark {
       read.flip();
       if (read.limit() < USED_BYTES + 4
           || read.getLong(0) != MAGIC
-          || BatchFormat.crcOf(new CRC32C(), read, 0, USED_BYTES) != read.getInt(USED_BYTES)) {
-        blank &= isBlank(read.limit(Math.min(read.limit(), USED_BYTES + 4)));
+          || BatchFormat.crcOf(read, 0, USED_BYTES) != read.getInt(USED_BYTES)) {
+        // A slot that was never written has only zeros.
+        blank &= read.clear().limit(USED_BYTES + 4).equals(ByteBuffer.allocate(USED_BYTES + 4));
         continue;
       }
       if (read.getLong(8) != dataIdHash) {
@@ -146,7 +146,7 @@ final class HighWaterMark {
       return null;
     }
     int length = LAST_SEGMENT_HEADER_BYTES + bytes;
-    int crc = BatchFormat.crcOf(new CRC32C(), slot, LAST_SEGMENT_AT, length);
+    int crc = BatchFormat.crcOf(slot, LAST_SEGMENT_AT, length);
     return crc == slot.getInt(LAST_SEGMENT_AT + length)
         ? new LastSegment(
             slot.getLong(LAST_SEGMENT_AT + 8), GroupSet.decode(slot.slice(groupsAt, bytes)))
@@ -162,17 +162,7 @@ final class HighWaterMark {
     }
     slot.position(LAST_SEGMENT_AT).putLong(batch).putLong(last.first).putInt(bytes);
     GroupSet.encode(last.groups, slot);
-    slot.putInt(BatchFormat.crcOf(new CRC32C(), slot, LAST_SEGMENT_AT, length));
-  }
-
-  /** Returns whether a slot was never written. */
-  private static boolean isBlank(ByteBuffer slot) {
-    for (int i = 0; i < slot.limit(); i++) {
-      if (slot.get(i) != 0) {
-        return false;
-      }
-    }
-    return true;
+    slot.putInt(BatchFormat.crcOf(slot, LAST_SEGMENT_AT, length));
   }
 
   /** Returns whether the file says that the log is closed. */
@@ -195,7 +185,7 @@ final class HighWaterMark {
     }
     ByteBuffer bytes = ByteBuffer.allocate(SLOT_BYTES);
     bytes.putLong(MAGIC).putLong(dataIdHash).putLong(now.batch).put((byte) (now.empty ? 1 : 0));
-    int crc = BatchFormat.crcOf(new CRC32C(), bytes, 0, USED_BYTES);
+    int crc = BatchFormat.crcOf(bytes, 0, USED_BYTES);
     bytes.putInt(crc);
     if (now.last != null) {
       putLastSegment(bytes, now.last, now.batch);

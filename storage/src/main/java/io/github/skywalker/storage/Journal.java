@@ -61,7 +61,6 @@ public final class Journal implements LogStore {
   private final Path directory;
   private final RunLoop background;
   private final SegmentFiles files;
-  private final SegmentPositions segmentPositions;
   private final JournalIndex index;
   private final BatchWriter writer;
   private final Batch batch = new Batch();
@@ -138,12 +137,10 @@ public final class Journal implements LogStore {
     this.ownership = options.ownership();
     this.background = background;
     this.files = new SegmentFiles(disk, directory, options, background);
-    this.segmentPositions = new SegmentPositions(segmentIndex, dataIdHash);
-    this.index = new JournalIndex(segmentPositions);
+    this.index = new JournalIndex(new SegmentPositions(segmentIndex, dataIdHash));
     this.outdated = new OutdatedSegments(index);
     this.writer = new BatchWriter(dataIdHash);
-    this.reclaimer =
-        new Reclaimer(index, segmentPositions, options.segmentBytes(), this::retire, damage);
+    this.reclaimer = new Reclaimer(index, options.segmentBytes(), this::retire, damage);
   }
 
   /**
@@ -189,8 +186,7 @@ public final class Journal implements LogStore {
     HighWaterMark opened = HighWaterMark.open(disk, directory, dataIdHash);
     mark = opened;
     LogRecovery recovery =
-        new LogRecovery(
-            directory, found, dataIdHash, opened.reached(), progress, index, segmentPositions);
+        new LogRecovery(directory, found, dataIdHash, opened.reached(), progress, index);
     recovery.run(mustExist);
     nextBatch = recovery.nextBatch();
     recoveredBatch = nextBatch - 1;
@@ -203,7 +199,7 @@ public final class Journal implements LogStore {
     if (tail != null) {
       tail.file().keepOpen();
     }
-    segmentPositions.forgetOthers(index.sealed());
+    index.segmentPositions.forgetOthers(index.sealed());
     BatchFormat.Header newest = recovery.newestBatch();
     if (newest != null) {
       if (recovery.possiblyUnsyncedFile() != null) {
@@ -409,11 +405,7 @@ public final class Journal implements LogStore {
 
   private void sealTail() {
     Segment full = index.seal(nextBatch - 1, end);
-    background.execute(
-        () -> {
-          segmentPositions.writeToIndex(full);
-          segmentPositions.releaseOld(index.sealed());
-        });
+    background.execute(() -> index.moveOutOfMemory(full));
   }
 
   @Override
@@ -506,7 +498,7 @@ public final class Journal implements LogStore {
     Segment[] sealed = index.sealed();
     oldest = sealed.length > 0 ? sealed[0].base() : Objects.requireNonNull(tail).base();
     retired.addLast(new Retired(segment, nextBatch));
-    background.execute(() -> segmentPositions.forget(segment));
+    background.execute(() -> index.segmentPositions.forget(segment));
   }
 
   @Override
@@ -704,7 +696,7 @@ public final class Journal implements LogStore {
     closed = true;
     List<Closeable> all = new ArrayList<>();
     all.add(files::close);
-    all.add(segmentPositions::close);
+    all.add(index.segmentPositions::close);
     HighWaterMark written = mark;
     if (written != null) {
       all.add(written::close);

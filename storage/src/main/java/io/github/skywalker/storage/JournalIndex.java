@@ -26,7 +26,7 @@ final class JournalIndex {
   /** The size of the array of recently used groups; a power of two. */
   private static final int RECENT_GROUPS = 64;
 
-  private final SegmentPositions segmentPositions;
+  final SegmentPositions segmentPositions;
   private final IntMap<GroupIndex> groups = new IntMap<>();
   private final List<GroupIndex> inOpenSegment = new ArrayList<>();
 
@@ -227,6 +227,12 @@ final class JournalIndex {
     more[sealed.length] = segment;
     sealed = more;
     return segment;
+  }
+
+  /** Writes the positions of a sealed segment to the disk, and frees those of older segments. */
+  void moveOutOfMemory(Segment full) {
+    segmentPositions.writeToIndex(full);
+    segmentPositions.releaseOld(sealed());
   }
 
   /** Returns the sealed segments in use, the oldest first. The caller must not change the array. */

@@ -7,8 +7,20 @@ package io.github.skywalker.storage;
  * <p>The constructor computes the checksum. It runs on the group's own loop, which has just written
  * the bytes, and in parallel with the sync of another batch. This saves time on the one thread that
  * writes the log.
+ *
+ * @param group the id of the group, from 0 up
+ * @param kind the effect of the record
+ * @param instance the instance; see each {@link Kind}
+ * @param head a small part that belongs to this record alone; must not change afterwards
+ * @param body a large part, such as a value, that other records may share; must not change
+ *     afterwards
+ * @param bytes the length of head and body. The writer of the log reads it in place of the arrays,
+ *     which may be in the cache of another processor.
+ * @param checksum the checksum on disk, before it is combined with the base of a segment
  */
-public final class LogRecord {
+@SuppressWarnings("ArrayRecordComponent")
+public record LogRecord(
+    int group, Kind kind, long instance, byte[] head, byte[] body, long bytes, int checksum) {
 
   /** An empty array. */
   public static final byte[] EMPTY = new byte[0];
@@ -37,24 +49,7 @@ public final class LogRecord {
     DROP
   }
 
-  private final int group;
-  private final Kind kind;
-  private final long instance;
-  private final byte[] head;
-  private final byte[] body;
-  private final long bytes;
-  private final int checksum;
-
-  /**
-   * Creates a record.
-   *
-   * @param group the id of the group, from 0 up
-   * @param kind the effect of the record
-   * @param instance the instance; see each {@link Kind}
-   * @param head a small part that belongs to this record alone; must not change afterwards
-   * @param body a large part, such as a value, that other records may share; must not change
-   *     afterwards
-   */
+  /** Creates a record, and computes its checksum. */
   public LogRecord(int group, Kind kind, long instance, byte[] head, byte[] body) {
     this(
         group,
@@ -67,53 +62,7 @@ public final class LogRecord {
 
   /** Creates a record that was read. The caller has verified the checksum. */
   LogRecord(int group, Kind kind, long instance, byte[] head, byte[] body, int checksum) {
-    this.group = group;
-    this.kind = kind;
-    this.instance = instance;
-    this.head = head;
-    this.body = body;
-    this.bytes = head.length + (long) body.length;
-    this.checksum = checksum;
-  }
-
-  /** Returns the id of the group. */
-  public int group() {
-    return group;
-  }
-
-  /** Returns the effect of the record. */
-  public Kind kind() {
-    return kind;
-  }
-
-  /** Returns the instance; see each {@link Kind}. */
-  public long instance() {
-    return instance;
-  }
-
-  /** Returns the small part. The caller must not change it. */
-  public byte[] head() {
-    return head;
-  }
-
-  /** Returns the large part. The caller must not change it. */
-  public byte[] body() {
-    return body;
-  }
-
-  /**
-   * Returns the length of head and body. Does not access the arrays, which may be in the cache of
-   * another processor.
-   */
-  long bytes() {
-    return bytes;
-  }
-
-  /**
-   * Returns the checksum of the record on disk, before it is combined with the base of a segment.
-   */
-  int checksum() {
-    return checksum;
+    this(group, kind, instance, head, body, head.length + (long) body.length, checksum);
   }
 
   @Override

@@ -45,7 +45,6 @@ final class LogRecovery {
   private final HighWaterMark.@Nullable SyncedBatch reached;
   private final Progress progress;
   private final JournalIndex index;
-  private final SegmentPositions segmentPositions;
   private final RecentGroups recentGroups = new RecentGroups();
   private final CRC32C crc = new CRC32C();
 
@@ -85,8 +84,7 @@ final class LogRecovery {
       long dataIdHash,
       HighWaterMark.@Nullable SyncedBatch reached,
       Progress progress,
-      JournalIndex index,
-      SegmentPositions segmentPositions) {
+      JournalIndex index) {
     this.directory = directory;
     this.files = files;
     for (SegmentFile file : files) {
@@ -96,7 +94,6 @@ final class LogRecovery {
     this.reached = reached;
     this.progress = progress;
     this.index = index;
-    this.segmentPositions = segmentPositions;
   }
 
   /** Returns the number of the next batch. */
@@ -156,9 +153,9 @@ final class LogRecovery {
     return newestBatch;
   }
 
-  /** Returns the content of each file. */
-  List<SegmentScan> scans() {
-    return scans;
+  /** Returns the batches of all files whose header is intact, but whose records are not. */
+  List<SegmentScan.DamagedBatch> damagedBatches() {
+    return scans.stream().flatMap(scan -> scan.damagedBatches().stream()).toList();
   }
 
   /** Returns all runs of batches that are needed, in the order of the log. */
@@ -288,14 +285,7 @@ final class LogRecovery {
 
   private void replayNeeded(SegmentScan scan, long base, long needed, SegmentContent content)
       throws IOException {
-    List<SegmentScan.Run> runs = new ArrayList<>();
-    for (SegmentScan.Run run : scan.runs()) {
-      if (run.base() == base && run.last().number() >= needed) {
-        runs.add(run);
-      }
-    }
-    runs.sort(Comparator.comparingLong(SegmentScan.Run::first));
-    for (SegmentScan.Run run : runs) {
+    for (SegmentScan.Run run : scan.runsOf(base, needed)) {
       replay(run, content, true);
       replayed.add(run);
     }
@@ -353,14 +343,7 @@ final class LogRecovery {
       }
     }
     List<SegmentScan.Run> runs = new ArrayList<>();
-    chosen.forEach(
-        (base, scan) -> {
-          for (SegmentScan.Run run : scan.runs()) {
-            if (run.base() == base && run.last().number() >= oldest) {
-              runs.add(run);
-            }
-          }
-        });
+    chosen.forEach((base, scan) -> runs.addAll(scan.runsOf(base, oldest)));
     runs.sort(Comparator.comparingLong(SegmentScan.Run::first));
     if (!runs.isEmpty()) {
       newestBatch = runs.get(runs.size() - 1).last();
@@ -370,8 +353,7 @@ final class LogRecovery {
   }
 
   private static long countBatches(SegmentScan scan, long base) {
-    return scan.runs().stream()
-        .filter(run -> run.base() == base)
+    return scan.runsOf(base, 0).stream()
         .mapToLong(run -> run.last().number() - run.first() + 1)
         .sum();
   }
@@ -410,10 +392,8 @@ final class LogRecovery {
     // The last write may be incomplete. Its batch is the one after the highest valid batch, or the
     // highest one with an intact header. All batches before it were synced.
     long torn = seen + 1;
-    for (SegmentScan scan : scans) {
-      for (SegmentScan.DamagedBatch damaged : scan.damagedBatches()) {
-        torn = Math.max(torn, damaged.header().number());
-      }
+    for (SegmentScan.DamagedBatch damaged : damagedBatches()) {
+      torn = Math.max(torn, damaged.header().number());
     }
     long certain = Math.max(torn - 1, reached == null ? 0 : reached.batch());
     if (certain > newest) {
@@ -493,7 +473,7 @@ final class LogRecovery {
       return segment;
     }
     if (segment != null) {
-      seal(segment, newestReplayed, endReplayed);
+      seal(newestReplayed, endReplayed);
     }
     Segment next = new Segment(file, base);
     index.open(next);
@@ -509,10 +489,8 @@ final class LogRecovery {
     newestReplayed = number;
   }
 
-  private void seal(Segment segment, long lastBatch, int end) {
-    index.seal(lastBatch, end);
-    segmentPositions.writeToIndex(segment);
-    segmentPositions.releaseOld(index.sealed());
+  private void seal(long lastBatch, int end) {
+    index.moveOutOfMemory(index.seal(lastBatch, end));
   }
 
   /**
@@ -521,7 +499,7 @@ final class LogRecovery {
    */
   private void endTail(SegmentScan.Run last) {
     if (tail != null && (nextBatch != newest + 1 || (isDamaged() && !isWhole(last)))) {
-      seal(tail, newest, last.last().end());
+      seal(newest, last.last().end());
       tail = null;
     }
   }
@@ -531,14 +509,11 @@ final class LogRecovery {
   }
 
   private boolean isWhole(SegmentScan.Run run) {
-    for (SegmentScan scan : scans) {
-      for (SegmentScan.DamagedBatch damaged : scan.damagedBatches()) {
-        if (scan.file().equals(run.file()) && damaged.header().number() >= run.base()) {
-          return false;
-        }
-      }
-    }
-    return run.begin() == 0 && run.first() == run.base();
+    return run.begin() == 0
+        && run.first() == run.base()
+        && damagedBatches().stream()
+            .noneMatch(
+                each -> each.file().equals(run.file()) && each.header().number() >= run.base());
   }
 
   /**

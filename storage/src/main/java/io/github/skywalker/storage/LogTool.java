@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 
 /**
  * Inspects the data directory of a stopped node: verifies the log, lists its content, and shows to
@@ -203,9 +204,9 @@ public final class LogTool {
   }
 
   private int verify(OfflineLog log) throws IOException {
-    SegmentPositions positions = log.newPositions();
-    JournalIndex index = new JournalIndex(positions);
-    LogRecovery recovery = log.recover(index, positions);
+    OfflineRecords records = log.records();
+    JournalIndex index = records.index;
+    LogRecovery recovery = records.recovery;
     out.println(
         log.directory()
             + ": node "
@@ -254,59 +255,69 @@ public final class LogTool {
 
   private void printIntact(LogRecovery recovery) {
     long newest = recovery.nextBatch() - 1;
-    for (SegmentScan scan : recovery.scans()) {
-      for (SegmentScan.DamagedBatch damaged : scan.damagedBatches()) {
-        if (damaged.header().number() > newest) {
-          out.println(
-              String.format(
-                  "The last write, batch %s at offset %s of %s, is incomplete, as after a kill or"
-                      + " a power failure. It was not acknowledged.",
-                  damaged.header().number(), damaged.header().offset(), scan.file()));
-        }
+    for (SegmentScan.DamagedBatch damaged : recovery.damagedBatches()) {
+      if (damaged.header().number() > newest) {
+        out.println(
+            String.format(
+                "The last write, batch %s at offset %s of %s, is incomplete, as after a kill or"
+                    + " a power failure. It was not acknowledged.",
+                damaged.header().number(), damaged.header().offset(), damaged.file()));
       }
     }
     out.println("The log is intact, up to batch " + newest + ".");
   }
 
+  /** Lists all batches and records of all files, needed or not. */
   private int dump(OfflineLog log) throws IOException {
-    OfflineLog.Visitor printer =
-        new OfflineLog.Visitor() {
-          @Override
-          public void batch(SegmentFile file, BatchFormat.Header header, boolean intact) {
-            if (group < 0 || !intact) {
-              out.printf(
-                  ROOT,
-                  "%s offset %d: batch %d, segment %d, oldest needed %d, %d bytes%s%n",
-                  file.path().getFileName(),
-                  header.offset(),
-                  header.number(),
-                  header.base(),
-                  header.oldest(),
-                  header.end() - header.offset(),
-                  intact ? "" : ": ITS RECORDS ARE DAMAGED");
-            }
-          }
-
-          @Override
-          public void record(
-              int code, int of, long instance, int offset, byte[] head, byte[] body) {
-            if (group < 0 || group == of) {
-              out.printf(
-                  ROOT,
-                  "  offset %d: group %d, %s%s%s%s%n",
-                  offset,
-                  of,
-                  kind(code),
-                  code == BatchFormat.STATE || code == BatchFormat.DROP ? "" : " " + instance,
-                  shown(", head", head),
-                  shown(", body", body));
-            }
-          }
-        };
+    CRC32C crc = new CRC32C();
     for (SegmentFile file : log.files()) {
-      log.visit(file, printer);
+      SegmentContent content = SegmentContent.of(file);
+      BatchFormat.Header batch = SegmentScan.next(content, 0, crc);
+      while (batch != null) {
+        boolean intact = batch.recordsIntact(content, crc);
+        if (group < 0 || !intact) {
+          printBatch(file, batch, intact);
+        }
+        if (intact) {
+          printRecords(content, batch);
+        }
+        int next = intact ? batch.end() : batch.offset() + BatchFormat.ALIGNMENT;
+        batch = SegmentScan.next(content, next, crc);
+      }
     }
     return INTACT;
+  }
+
+  private void printBatch(SegmentFile file, BatchFormat.Header header, boolean intact) {
+    out.printf(
+        ROOT,
+        "%s offset %d: batch %d, segment %d, oldest needed %d, %d bytes%s%n",
+        file.path().getFileName(),
+        header.offset(),
+        header.number(),
+        header.base(),
+        header.oldest(),
+        header.end() - header.offset(),
+        intact ? "" : ": ITS RECORDS ARE DAMAGED");
+  }
+
+  private void printRecords(SegmentContent content, BatchFormat.Header batch) throws IOException {
+    SegmentReplay.records(
+        content,
+        batch,
+        (code, of, instance, offset, length) -> {
+          if (group < 0 || group == of) {
+            out.printf(
+                ROOT,
+                "  offset %d: group %d, %s%s%s%s%n",
+                offset,
+                of,
+                kind(code),
+                code == BatchFormat.STATE || code == BatchFormat.DROP ? "" : " " + instance,
+                shown(", head", BatchFormat.head(content, offset)),
+                shown(", body", BatchFormat.body(content, offset)));
+          }
+        });
   }
 
   private static String kind(int code) {

@@ -4,15 +4,12 @@ import static io.github.skywalker.util.PrintableCopy.printable;
 
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * <p>If the disk has too little free space, nothing was written, and nothing fails. All appends
  * then wait until there is space again. Only records that help to free space are written meanwhile.
  */
-public final class LogWriter implements AutoCloseable {
+public final class LogWriter {
 
   /**
    * The default maximum size of a batch. It is large enough to use the full speed of a disk, and
@@ -223,36 +220,6 @@ public final class LogWriter implements AutoCloseable {
   }
 
   /**
-   * Writes and syncs all queued records, and closes the log. Waits until this is done. Thread: any
-   * except the loop.
-   *
-   * @throws IOException if this failed, or if an earlier write failed
-   */
-  @Override
-  public void close() throws IOException {
-    Invariant.check(
-        !loop.inLoop(),
-        "close() would block the loop of the log writer. Use close(Consumer) there.");
-    CountDownLatch closed = new CountDownLatch(1);
-    AtomicReference<@Nullable IOException> problem = new AtomicReference<>();
-    close(
-        why -> {
-          problem.set(why);
-          closed.countDown();
-        });
-    try {
-      closed.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("Interrupted while closing the log", e);
-    }
-    IOException why = problem.get();
-    if (why != null) {
-      throw why;
-    }
-  }
-
-  /**
    * Closes the log like {@link #close()}, without waiting.
    *
    * @param done called on the loop when the log is closed, with the error or null; called at once
@@ -316,10 +283,8 @@ public final class LogWriter implements AutoCloseable {
       } else if (writeBatch(records)) {
         lackOfSpace = null;
       }
-    } catch (IOException e) {
-      fail(e);
-    } catch (RuntimeException | Error e) {
-      fail(new IOException("Writing the log failed: " + e, e));
+    } catch (IOException | RuntimeException | Error e) {
+      fail("Writing the log", e);
     }
   }
 
@@ -385,11 +350,8 @@ public final class LogWriter implements AutoCloseable {
       store.sync();
       nanosInFlight += clock.nanos() - start;
       writingSince = NOTHING;
-    } catch (IOException e) {
-      fail(e);
-      return;
-    } catch (RuntimeException | Error e) {
-      fail(new IOException("Syncing the log failed: " + e, e));
+    } catch (IOException | RuntimeException | Error e) {
+      fail("Syncing the log", e);
       return;
     }
     if (!appends.taken().isEmpty()) {
@@ -405,7 +367,9 @@ public final class LogWriter implements AutoCloseable {
     write();
   }
 
-  private void fail(IOException why) {
+  private void fail(String work, Throwable thrown) {
+    IOException why =
+        thrown instanceof IOException e ? e : new IOException(work + " failed: " + thrown, thrown);
     MemoryAlarm.check(why);
     log.error(
         "The log accepts no more records, because of an error: {}",
@@ -473,10 +437,8 @@ public final class LogWriter implements AutoCloseable {
         idleSince = clock.nanos();
         writeBatch(records);
       }
-    } catch (IOException e) {
-      fail(e);
-    } catch (RuntimeException | Error e) {
-      fail(new IOException("The upkeep of the log failed: " + e, e));
+    } catch (IOException | RuntimeException | Error e) {
+      fail("The upkeep of the log", e);
     }
   }
 

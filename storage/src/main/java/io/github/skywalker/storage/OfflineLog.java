@@ -18,7 +18,6 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,86 +105,29 @@ public final class OfflineLog implements Closeable {
   }
 
   /**
-   * Reads the log like a node that starts.
-   *
-   * @param index receives the positions of all records
-   * @throws DamagedException if a node would refuse the whole log
-   */
-  LogRecovery recover(JournalIndex index, SegmentPositions segmentPositions) throws IOException {
-    long hash = IdHash.of(meta.dataId());
-    if (meta.hasLog() && files.isEmpty()) {
-      throw SegmentFile.missing(logDirectory());
-    }
-    HighWaterMark.@Nullable SyncedBatch reached = HighWaterMark.read(disk, logDirectory(), hash);
-    LogRecovery recovery =
-        new LogRecovery(
-            logDirectory(), files, hash, reached, Progress.silent(), index, segmentPositions);
-    recovery.run(meta.hasLog());
-    return recovery;
-  }
-
-  /**
-   * Reads the log, and returns its needed records. They can be read until this object is closed.
+   * Reads the log like a node that starts, and returns its needed records. They can be read until
+   * this object is closed.
    *
    * @throws DamagedException if a node would refuse the whole log
    */
   public OfflineRecords records() throws IOException {
-    SegmentPositions positions = newPositions();
-    JournalIndex index = new JournalIndex(positions);
-    return new OfflineRecords(index, recover(index, positions));
-  }
-
-  /** Creates an empty store of positions, for {@link #recover}. */
-  SegmentPositions newPositions() {
-    return new SegmentPositions(new MemoryIndex(), IdHash.of(meta.dataId()));
-  }
-
-  /** Receives all batches and records of a file, needed or not. */
-  interface Visitor {
-
-    /**
-     * Receives a batch.
-     *
-     * @param intact whether the records are intact. If not, they are not passed to {@link #record}.
-     */
-    void batch(SegmentFile file, BatchFormat.Header header, boolean intact);
-
-    /** Receives a record of the last batch. */
-    void record(int code, int group, long instance, int offset, byte[] head, byte[] body);
-  }
-
-  /** Passes all batches of a file to a visitor. */
-  void visit(SegmentFile file, Visitor visitor) throws IOException {
-    SegmentContent content = SegmentContent.of(file);
-    CRC32C crc = new CRC32C();
-    BatchFormat.Header batch = SegmentScan.next(content, 0, crc);
-    while (batch != null) {
-      boolean intact = batch.recordsIntact(content, crc);
-      visitor.batch(file, batch, intact);
-      if (intact) {
-        SegmentReplay.records(
-            content,
-            batch,
-            (code, group, instance, offset, length) ->
-                visitor.record(
-                    code,
-                    group,
-                    instance,
-                    offset,
-                    BatchFormat.head(content, offset),
-                    BatchFormat.body(content, offset)));
-      }
-      int next = intact ? batch.end() : batch.offset() + BatchFormat.ALIGNMENT;
-      batch = SegmentScan.next(content, next, crc);
+    long hash = IdHash.of(meta.dataId());
+    if (meta.hasLog() && files.isEmpty()) {
+      throw SegmentFile.missing(logDirectory());
     }
+    JournalIndex index = new JournalIndex(new SegmentPositions(new MemoryIndex(), hash));
+    HighWaterMark.@Nullable SyncedBatch reached = HighWaterMark.read(disk, logDirectory(), hash);
+    LogRecovery recovery =
+        new LogRecovery(logDirectory(), files, hash, reached, Progress.silent(), index);
+    recovery.run(meta.hasLog());
+    return new OfflineRecords(index, recovery);
   }
 
   @Override
   public void close() throws IOException {
     open.close();
-    Closeable held = lock;
-    if (held != null) {
-      held.close();
+    if (lock != null) {
+      lock.close();
     }
   }
 }

@@ -12,14 +12,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OfflineRecords {
 
-  private final JournalIndex index;
-  private final Map<Integer, String> damage;
-  private final long newestBatch;
+  final JournalIndex index;
+  final LogRecovery recovery;
 
   OfflineRecords(JournalIndex index, LogRecovery recovery) {
     this.index = index;
-    this.damage = recovery.damage();
-    this.newestBatch = recovery.nextBatch() - 1;
+    this.recovery = recovery;
   }
 
   /** Returns the groups with a record in the log. */
@@ -29,12 +27,12 @@ public final class OfflineRecords {
 
   /** Returns the groups that may have lost records, with a description of the damage. */
   public Map<Integer, String> damage() {
-    return damage;
+    return recovery.damage();
   }
 
   /** Returns the number of the newest batch. */
   public long newestBatch() {
-    return newestBatch;
+    return recovery.nextBatch() - 1;
   }
 
   /**

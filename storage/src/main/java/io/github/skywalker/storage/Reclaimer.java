@@ -26,7 +26,6 @@ final class Reclaimer {
   private static final int APPENDED_FOR_EACH_COPIED = 2;
 
   private final JournalIndex index;
-  private final SegmentPositions segmentPositions;
   private final int segmentBytes;
   private final Consumer<Segment> retire;
   private final LogDamage damage;
@@ -36,14 +35,9 @@ final class Reclaimer {
   private long estimatedDeletions;
   private long copiedAt;
 
-  Reclaimer(
-      JournalIndex index,
-      SegmentPositions segmentPositions,
-      int segmentBytes,
-      Consumer<Segment> retire,
-      LogDamage damage) {
+  Reclaimer(JournalIndex index, int segmentBytes, Consumer<Segment> retire, LogDamage damage) {
     this.index = index;
-    this.segmentPositions = segmentPositions;
+
     this.segmentBytes = segmentBytes;
     this.retire = retire;
     this.damage = damage;
@@ -148,7 +142,9 @@ final class Reclaimer {
         inValues = true;
       }
       PositionList list =
-          index.neededValueBytes(segment, at) == 0 ? null : segmentPositions.positions(segment, at);
+          index.neededValueBytes(segment, at) == 0
+              ? null
+              : index.segmentPositions.positions(segment, at);
       while (list != null && entry < list.count() && bytes < maxBytes) {
         bytes += copyValue(group, list.instance(entry), list.offset(entry), copies);
         entry++;

@@ -3,7 +3,6 @@ package io.github.skywalker.storage;
 import io.github.skywalker.storage.disk.DamagedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Reads single records, and verifies that each is the expected one. */
@@ -54,10 +53,11 @@ final class RecordReader {
       throw e;
     }
     bytes.flip();
-    if (isRecord(bytes, place, segment.base(), group, BatchFormat.code(kind), instance)) {
-      int checksum = bytes.getInt(0) ^ BatchFormat.salt(segment.base());
-      return new LogRecord(
-          group, kind, instance, BatchFormat.head(bytes, 0), BatchFormat.body(bytes, 0), checksum);
+    if (isRecord(bytes, place, group, BatchFormat.code(kind), instance)) {
+      byte[] head = new byte[bytes.getInt(4) & BatchFormat.MAX_HEAD_BYTES];
+      byte[] body = new byte[bytes.getInt(8)];
+      bytes.position(BatchFormat.RECORD_HEADER_BYTES).get(head).get(body);
+      return new LogRecord(group, kind, instance, head, body, checksum(bytes, segment));
     }
     if (segment.retired()) {
       return null;
@@ -70,12 +70,17 @@ final class RecordReader {
   }
 
   private static boolean isRecord(
-      ByteBuffer bytes, RecordPosition place, long base, int group, int code, long instance) {
+      ByteBuffer bytes, RecordPosition place, int group, int code, long instance) {
     return bytes.limit() == place.length()
-        && BatchFormat.recordCrc(new CRC32C(), base, bytes, 0, place.length()) == bytes.getInt(0)
+        && BatchFormat.crcOf(bytes, 4, place.length() - 4) == checksum(bytes, place.segment())
         && bytes.get(4) == code
         && bytes.getInt(12) == group
         && bytes.getLong(16) == instance
-        && SegmentReplay.length(bytes.getInt(4), bytes.getInt(8)) == place.length();
+        && BatchFormat.recordLength(bytes.getInt(4), bytes.getInt(8)) == place.length();
+  }
+
+  /** Returns the stored checksum of a record, without the salt of its segment. */
+  private static int checksum(ByteBuffer record, Segment segment) {
+    return record.getInt(0) ^ BatchFormat.salt(segment.base());
   }
 }

@@ -133,7 +133,7 @@ final class SegmentContent {
     source.read(into.clear().limit(bytes), offset);
     into.put(new byte[into.remaining()]); // The file may have been cut.
     into.flip();
-    int checksum = BatchFormat.crcOf(new CRC32C(), into, 0, bytes);
+    int checksum = BatchFormat.crcOf(into, 0, bytes);
     if (readBefore.get(chunk) && checksums[chunk] != checksum) {
       throw new DamagedException(name + " changed while it was read. Try again.");
     }

@@ -32,16 +32,10 @@ final class SegmentReplay {
   /** Passes the record at an offset to a visitor, and returns its length. */
   static int record(SegmentContent content, int at, Visitor visitor) throws IOException {
     int kindAndHead = content.getInt(at + 4);
-    int length = length(kindAndHead, content.getInt(at + 8));
+    int length = (int) BatchFormat.recordLength(kindAndHead, content.getInt(at + 8));
     visitor.record(
         kindAndHead >>> 24, content.getInt(at + 12), content.getLong(at + 16), at, length);
     return length;
-  }
-
-  static int length(int kindAndHead, int bodyLength) {
-    return BatchFormat.RECORD_HEADER_BYTES
-        + (kindAndHead & BatchFormat.MAX_HEAD_BYTES)
-        + bodyLength;
   }
 
   /**

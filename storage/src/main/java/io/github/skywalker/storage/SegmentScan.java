@@ -3,6 +3,7 @@ package io.github.skywalker.storage;
 import io.github.skywalker.storage.disk.DamagedException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -129,6 +130,14 @@ final class SegmentScan {
 
   List<Run> runs() {
     return runs;
+  }
+
+  /** Returns the runs of one segment that end with batch {@code oldest} or later, in order. */
+  List<Run> runsOf(long base, long oldest) {
+    return runs.stream()
+        .filter(run -> run.base == base && run.last.number() >= oldest)
+        .sorted(Comparator.comparingLong(Run::first))
+        .toList();
   }
 
   List<DamagedBatch> damagedBatches() {

@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
 
 /** A journal on a simulated disk, with helper methods for tests. */
@@ -169,6 +170,16 @@ final class JournalFixture {
       assertEquals(expected.instance(), actual.instance(), what);
       assertArrayEquals(expected.head(), actual.head(), what);
       assertArrayEquals(expected.body(), actual.body(), what);
+    }
+  }
+
+  /** Closes a writer that has a thread of its own, and waits for the end. */
+  static void close(LogWriter writer) throws IOException {
+    CompletableFuture<IOException> closed = new CompletableFuture<>();
+    writer.close(closed::complete);
+    IOException failure = closed.join();
+    if (failure != null) {
+      throw failure;
     }
   }
 }

@@ -153,7 +153,7 @@ public final class LogProcess {
       writer.append(records, completion(group, instance, room));
     }
     acquire(room, IN_FLIGHT, writer);
-    writer.close();
+    JournalFixture.close(writer);
     System.exit(0);
   }
 

@@ -242,7 +242,7 @@ class LogWriterTest {
     }
     appenders.forEach(Thread::start);
     assertTrue(completed.await(20, TimeUnit.SECONDS));
-    writer.close();
+    JournalFixture.close(writer);
     thread.close();
     for (int group = 0; group < 4; group++) {
       assertEquals(each, memory.last(group));

@@ -115,8 +115,9 @@ class RealDiskTest {
     Journal journal = open();
     ThreadLoop loop = new ThreadLoop("log", Clock.SYSTEM);
     long full;
-    try (LogWriter writer =
-        new LogWriter(journal, loop, Clock.SYSTEM, (records, bytes, nanos) -> {}, 1 << 20)) {
+    LogWriter writer =
+        new LogWriter(journal, loop, Clock.SYSTEM, (records, bytes, nanos) -> {}, 1 << 20);
+    try {
       for (int i = 1; i <= 500; i++) {
         append(writer, value(0, i, "x".repeat(1000)), value(1, i, "y")).get(30, SECONDS);
       }
@@ -130,6 +131,8 @@ class RealDiskTest {
       }
       assertNull(journal.read(0, 500));
       assertEquals("\7y", text(journal.read(1, 500)));
+    } finally {
+      JournalFixture.close(writer);
     }
     loop.close();
     journal = open();

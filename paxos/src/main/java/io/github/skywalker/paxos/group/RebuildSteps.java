@@ -114,7 +114,7 @@ final class RebuildSteps {
                 kept.suspect().keepNewest();
               }
               if (!marks.skips().isEmpty()) {
-                kept.markers().noteSkipped(marks.skips().encode());
+                kept.markers().skipped().write(marks.skips().encode());
               }
             });
   }

@@ -133,12 +133,9 @@ public final class NodeStorage implements Closeable {
       try {
         directory.noteLog();
       } catch (IOException | RuntimeException failed) {
-        try {
-          store.close();
-        } catch (IOException atClosing) {
-          failed.addSuppressed(atClosing);
+        try (store) {
+          throw failed;
         }
-        throw failed;
       }
       return new NodeStorage(options, world, directory, store, copies, background, slowTasks);
     } catch (IOException | RuntimeException failed) {
@@ -231,11 +228,6 @@ public final class NodeStorage implements Closeable {
   /** Returns the stored facts about the node and its peers. */
   public NodeDirectory directory() {
     return directory;
-  }
-
-  /** Returns whether the finalized format lets groups have a time. Rule T1. */
-  public boolean allowsTime() {
-    return directory.finalizedFormat() >= 2;
   }
 
   /** Returns the longest lease that an earlier boot may have granted; 0 if there is none. */

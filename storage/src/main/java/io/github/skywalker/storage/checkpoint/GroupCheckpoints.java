@@ -19,7 +19,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +60,7 @@ public final class GroupCheckpoints {
   private volatile List<Long> instances = List.of();
 
   /** The newest checkpoint whose manifest was read or written; null if there is none. */
-  private volatile @Nullable CheckpointSize measured;
+  private volatile CheckpointSize measured = CheckpointSize.NONE;
 
   /** The size of each checkpoint that was the newest one in this process, by its instance. */
   private volatile Map<Long, Long> sizes = Map.of();
@@ -82,7 +81,9 @@ public final class GroupCheckpoints {
   private volatile boolean isPathDurable;
 
   private record CheckpointSize(
-      long instance, long bytes, long copiedBytes, long eventBytes, boolean hasImmutableFiles) {}
+      long instance, long bytes, long copiedBytes, long eventBytes, boolean hasImmutableFiles) {
+    static final CheckpointSize NONE = new CheckpointSize(0, 0, 0, 0, false);
+  }
 
   private GroupCheckpoints(Disk disk, Path dataDirectory, int group, CheckpointCopies copies) {
     this.copies = copies;
@@ -299,8 +300,12 @@ public final class GroupCheckpoints {
 
   /** Returns the size of the newest checkpoint; 0 if there is none or it was not read yet. */
   public long newestBytes() {
+    return sizeOfNewest().bytes();
+  }
+
+  private CheckpointSize sizeOfNewest() {
     CheckpointSize known = measured;
-    return known != null && known.instance() == newest() ? known.bytes() : 0;
+    return known.instance() == newest() ? known : CheckpointSize.NONE;
   }
 
   /**
@@ -308,8 +313,7 @@ public final class GroupCheckpoints {
    * has linked; 0 if there was none.
    */
   public long copiedBytes() {
-    CheckpointSize known = measured;
-    return known == null ? 0 : known.copiedBytes();
+    return measured.copiedBytes();
   }
 
   /** Returns the size of a checkpoint; that of the newest one if it was not read. */
@@ -328,14 +332,12 @@ public final class GroupCheckpoints {
 
   /** Returns the part of {@link #newestBytes} that consists of events. */
   public long eventBytes() {
-    CheckpointSize known = measured;
-    return known != null && known.instance() == newest() ? known.eventBytes() : 0;
+    return sizeOfNewest().eventBytes();
   }
 
   /** Returns whether the newest checkpoint was read or written, and has immutable files. */
   public boolean hasImmutableFiles() {
-    CheckpointSize known = measured;
-    return known != null && known.instance() == newest() && known.hasImmutableFiles();
+    return sizeOfNewest().hasImmutableFiles();
   }
 
   /** Returns the directory of a checkpoint. */
@@ -411,8 +413,7 @@ public final class GroupCheckpoints {
       throw new DamagedException(
           file + " belongs to group " + read.group() + " and instance " + read.instance());
     }
-    CheckpointSize known = measured;
-    if (instance == newest() && (known == null || known.instance() != instance)) {
+    if (instance == newest() && measured.instance() != instance) {
       if (markers.isDamaged() && isEmptied(instance)) {
         measured = new CheckpointSize(instance, 0, 0, 0, false);
       } else {

@@ -187,18 +187,9 @@ public final class GroupMarkers {
     return name == null ? null : new String(name, UTF_8);
   }
 
-  /** Stores the list of the skipped commands durably, with a checksum. */
-  public void noteSkipped(byte[] list) throws IOException {
-    new CheckedFile(group, SKIPPED).write(list);
-  }
-
-  /**
-   * Returns the list of the last {@link #noteSkipped}; no bytes if there was none.
-   *
-   * @throws DamagedException if the file is damaged
-   */
-  public byte[] skipped() throws IOException {
-    return new CheckedFile(group, SKIPPED).read();
+  /** Returns the file with the list of skipped commands. */
+  public CheckedFile skipped() {
+    return new CheckedFile(group, SKIPPED);
   }
 
   /** Returns the record of different digests, and of the decision between them. Rule H8. */

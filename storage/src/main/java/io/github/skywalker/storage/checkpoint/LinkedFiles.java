@@ -13,22 +13,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The files that a checkpoint shares with the machines, with their stamps at its creation. A
  * machine that writes to such a file destroys the checkpoint. Rule C26. Thread: any.
+ *
+ * @param instance the instance of the checkpoint
+ * @param haveChecksums whether a machine knows the checksum of a file, and so has finished writing
+ *     it
  */
-public final class LinkedFiles {
+public record LinkedFiles(
+    long instance, int replacements, Map<String, Disk.Stamp> stamps, boolean haveChecksums) {
   public static final LinkedFiles NONE = new LinkedFiles(0, 0, Map.of(), false);
-
-  private final long instance;
-  private final int replacements;
-  private final Map<String, Disk.Stamp> stamps;
-  private final boolean haveChecksums;
-
-  private LinkedFiles(
-      long instance, int replacements, Map<String, Disk.Stamp> stamps, boolean haveChecksums) {
-    this.instance = instance;
-    this.replacements = replacements;
-    this.stamps = stamps;
-    this.haveChecksums = haveChecksums;
-  }
 
   /** Finds the linked files in the directory of a new checkpoint. It reads no content. */
   public static LinkedFiles of(
@@ -61,18 +53,8 @@ public final class LinkedFiles {
         : new LinkedFiles(instance, replacements, Map.copyOf(stamps), haveChecksums);
   }
 
-  /** Returns the instance of the checkpoint. */
-  public long instance() {
-    return instance;
-  }
-
   public boolean isEmpty() {
     return stamps.isEmpty();
-  }
-
-  /** Returns whether a machine knows the checksum of a file, and so has finished writing it. */
-  public boolean haveChecksums() {
-    return haveChecksums;
   }
 
   /** Returns whether the group still has this checkpoint. */

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.iq80.leveldb.CompressionType;
 import org.iq80.leveldb.DB;
 import org.iq80.leveldb.DBFactory;
@@ -89,7 +90,7 @@ public final class LevelDbIndex implements SegmentIndex {
   public static LevelDbIndex open(Path directory, long reserveBytes) throws IOException {
     long reserve = Math.max(reserveBytes, MIN_RESERVE_BYTES);
     PrivateFiles.createDirectories(directory);
-    long usable = usable(directory);
+    long usable = FileDisk.usableBytesAt(directory);
     if (usable < reserve) {
       log.warn(
           "The index in {} is not used, because only {} bytes are free on the disk.",
@@ -248,20 +249,25 @@ public final class LevelDbIndex implements SegmentIndex {
     DB db = usable();
     checkRoom();
     try {
-      for (int from = 0; from < entries.size(); from += MAX_PUT_ENTRIES) {
-        try (WriteBatch batch = db.createWriteBatch()) {
-          int to = Math.min(entries.size(), from + MAX_PUT_ENTRIES);
-          for (Entry entry : entries.subList(from, to)) {
-            batch.put(entryKey(segment, entry.group()), entry.bytes());
-          }
-          db.write(batch);
-        }
-        compact(db, directory);
-      }
+      write(db, entries, (batch, each) -> batch.put(entryKey(segment, each.group()), each.bytes()));
       db.put(summaryKey(segment), summary);
       compact(db, directory);
     } catch (IOException | RuntimeException | InternalError e) {
       throw failure(e);
+    }
+  }
+
+  /** Makes a change for each item, in batches of bounded size, and compacts after each batch. */
+  private <T> void write(DB db, List<T> items, BiConsumer<WriteBatch, T> change)
+      throws IOException {
+    for (int from = 0; from < items.size(); from += MAX_PUT_ENTRIES) {
+      try (WriteBatch batch = db.createWriteBatch()) {
+        items
+            .subList(from, Math.min(items.size(), from + MAX_PUT_ENTRIES))
+            .forEach(item -> change.accept(batch, item));
+        db.write(batch);
+      }
+      compact(db, directory);
     }
   }
 
@@ -317,13 +323,7 @@ public final class LevelDbIndex implements SegmentIndex {
           keys.add(iterator.next().getKey());
         }
       }
-      for (int from = 0; from < keys.size(); from += MAX_PUT_ENTRIES) {
-        try (WriteBatch batch = db.createWriteBatch()) {
-          keys.subList(from, Math.min(keys.size(), from + MAX_PUT_ENTRIES)).forEach(batch::delete);
-          db.write(batch);
-        }
-        compact(db, directory);
-      }
+      write(db, keys, WriteBatch::delete);
     } catch (IOException | RuntimeException | InternalError e) {
       throw failure(e);
     }
@@ -355,7 +355,7 @@ public final class LevelDbIndex implements SegmentIndex {
   }
 
   private void checkRoom() throws IOException {
-    long usable = usable(directory);
+    long usable = FileDisk.usableBytesAt(directory);
     if (usable < reserveBytes) {
       throw new IOException(
           "The index in "
@@ -364,10 +364,6 @@ public final class LevelDbIndex implements SegmentIndex {
               + usable
               + " bytes are free on the disk.");
     }
-  }
-
-  private static long usable(Path directory) throws IOException {
-    return FileDisk.usableBytesAt(directory);
   }
 
   /**

@@ -127,12 +127,9 @@ public final class NodeDirectory implements Closeable {
       opened.storeStart();
       return opened;
     } catch (IOException | RuntimeException e) {
-      try {
-        lock.close();
-      } catch (IOException atClosing) {
-        e.addSuppressed(atClosing);
+      try (lock) {
+        throw e;
       }
-      throw e;
     }
   }
 

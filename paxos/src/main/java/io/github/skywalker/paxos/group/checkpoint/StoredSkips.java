@@ -17,7 +17,7 @@ public final class StoredSkips {
   /** Reads the list. A damaged file counts as empty: the replica finds the decisions again. */
   public static Skips read(GroupCheckpoints kept) throws IOException {
     try {
-      return Skips.decode(kept.markers().skipped());
+      return Skips.decode(kept.markers().skipped().read());
     } catch (DamagedException | MalformedValueException damaged) {
       log.warn(
           "Group {}: the list of skipped commands is not used: {}. The log has them too.",

@@ -191,7 +191,7 @@ public final class GroupWriter {
       add(codec.of(List.of(new Write.Chosen(instance, value, upTo)), stamp));
     }
     if (!skips.isEmpty()) {
-      GroupCheckpoints.open(disk, dataDirectory, id).markers().noteSkipped(skips.encode());
+      GroupCheckpoints.open(disk, dataDirectory, id).markers().skipped().write(skips.encode());
     }
     add(codec.of(List.of(new Write.Promised(Ballot.ZERO, false, upTo)), stamp));
   }
