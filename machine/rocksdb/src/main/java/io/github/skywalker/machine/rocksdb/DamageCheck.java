@@ -3,6 +3,7 @@ package io.github.skywalker.machine.rocksdb;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.rocksdb.LiveFileMetaData;
@@ -56,6 +57,21 @@ final class DamageCheck {
       }
     }
     return RocksFailure.refusal(failure);
+  }
+
+  /**
+   * Checks a directory before it is opened. Without the file CURRENT, RocksDB begins a new database
+   * among the files of the old one. An interrupted creation leaves no table and no log.
+   */
+  static void requireCurrent(Path directory) throws IOException {
+    Path current = directory.resolve("CURRENT");
+    if (Files.notExists(current) && Files.isDirectory(directory)) {
+      try (DirectoryStream<Path> data = Files.newDirectoryStream(directory, "*.{sst,log}")) {
+        if (data.iterator().hasNext()) {
+          throw new DamageException("its file " + current + " is missing");
+        }
+      }
+    }
   }
 
   private static boolean hasCode(RocksDBException failure, Status.Code code) {

@@ -258,6 +258,7 @@ final class DatabaseFiles {
   RocksFiles load() throws IOException {
     RocksVersion former = RocksVersion.writerOf(directory);
     writer = former.isNewerThan(RocksVersion.running()) ? former : RocksVersion.running();
+    DamageCheck.requireCurrent(directory);
     RocksFiles db = new RocksFiles(directory, budget, writer);
     try {
       budget.add(db);

@@ -190,7 +190,8 @@ class RocksFilesTest {
     "IO error, .sst, cut",
     "IO error, MANIFEST-, flip",
     "a: b, .sst, delete",
-    "a: b, MANIFEST-, delete"
+    "a: b, MANIFEST-, delete",
+    "a: b, CURRENT, delete"
   })
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows allows no colon in a name")
   void damageIsFoundWhateverTheMessageSays(String parent, String name, String fault)
