@@ -4,7 +4,10 @@ import static io.github.skywalker.examples.journey.ReleasedClusterWriter.KEYS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import com.google.common.collect.Lists;
+import io.github.skywalker.examples.journey.client.Answer;
 import io.github.skywalker.examples.journey.client.RedisClient;
+import io.github.skywalker.examples.journey.protocol.Utf8;
 import io.github.skywalker.paxos.DataPaths;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.Releases;
@@ -13,11 +16,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -33,12 +39,14 @@ class ReleasedClusterTest {
 
   private static final int MILLIS = 30_000;
 
+  private static final Path OLDEST = Path.of("src/test/resources/released-cluster/0.1.0.zip");
+
   @TempDir Path directory;
 
   private ServerProcesses processes;
 
-  static Stream<Path> releases() throws IOException {
-    return Releases.archives("released-cluster");
+  static Stream<Path> otherReleases() throws IOException {
+    return Releases.archives("released-cluster").filter(archive -> !archive.equals(OLDEST));
   }
 
   @BeforeEach
@@ -52,9 +60,18 @@ class ReleasedClusterTest {
     processes.close();
   }
 
+  @Test
+  void serversThatAreKilledAndStartAtDifferentTimesKeepEveryKey() throws Exception {
+    convertWithKills(OLDEST);
+  }
+
   @ParameterizedTest
-  @MethodSource("releases")
-  void serversThatAreKilledAndStartAtDifferentTimesKeepEveryKey(Path release) throws Exception {
+  @MethodSource("otherReleases")
+  void theDataOfOtherReleasesSurvivesTheSameKills(Path release) throws Exception {
+    convertWithKills(release);
+  }
+
+  private void convertWithKills(Path release) throws Exception {
     Releases.unpack(release, directory);
 
     // Server 3 lacks the last writes, and has no majority.
@@ -112,15 +129,23 @@ class ReleasedClusterTest {
     return RedisClient.connect(processes.address(node), MILLIS);
   }
 
-  /** Reads from the replicas of one server. They have caught up for the count of the keys. */
+  /** A server with {@code --members} answers each read from its own replica. */
   private void assertHoldsEveryKey(int node) throws IOException {
     int runs = Integer.parseInt(Files.readString(directory.resolve(ReleasedClusterWriter.RUNS)));
     try (RedisClient client = connect(node)) {
-      KeyDump.call(client, "READONLY");
-      for (int number = 0; number < KEYS; number++) {
-        String key = ReleasedClusterWriter.key(number);
-        assertEquals(
-            ReleasedClusterWriter.value(number, runs), KeyDump.call(client, "GET", key), key);
+      for (List<Integer> numbers :
+          Lists.partition(IntStream.range(0, KEYS).boxed().toList(), 200)) {
+        List<Answer> values =
+            client.callAll(
+                Lists.transform(
+                    numbers, each -> Utf8.words("GET", ReleasedClusterWriter.key(each))),
+                MILLIS);
+        for (int i = 0; i < numbers.size(); i++) {
+          assertEquals(
+              ReleasedClusterWriter.value(numbers.get(i), runs),
+              KeyDump.text(values.get(i)),
+              ReleasedClusterWriter.key(numbers.get(i)));
+        }
       }
     }
   }
