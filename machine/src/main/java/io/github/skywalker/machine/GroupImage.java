@@ -74,6 +74,13 @@ public record GroupImage(
     origins = Collections.unmodifiableSortedMap(new TreeMap<>(origins));
   }
 
+  /** Returns the state of a group with its founders as members, no master and no entries. */
+  public static GroupImage ofFounders(
+      long instance, Membership founding, long time, MachineVersions versions) {
+    return new GroupImage(
+        instance, founding, founding, null, Ballot.ZERO, new TreeMap<>(), time, versions);
+  }
+
   /** Encodes the state for {@link #decode}. Equal states have equal bytes. */
   public byte[] encode() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -3,14 +3,12 @@ package io.github.skywalker.paxos.group;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.Membership;
-import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.network.Flow;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.protocol.core.Message.Learned;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.runtime.PacedQueue;
@@ -27,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,28 +46,6 @@ public final class CatchUpServer {
 
   /** Streams that have ended are removed when there are more than this many. */
   private static final int KEPT_STREAMS = 1024;
-
-  /** Decides whether a node is offered a checkpoint. */
-  interface Offers {
-    /**
-     * Runs an offer, unless it would replace a state that has waited at a command and can still
-     * catch up from a log. Rule K7.
-     *
-     * @param from the first instance that the node has asked for
-     * @param later runs the offer if a survey precedes it
-     */
-    void unlessLogIsKept(int node, long from, Runnable offer, Executor later);
-  }
-
-  /** The replica whose values are sent. */
-  record Source(
-      int id,
-      ReplicaStatus status,
-      LifeLoop life,
-      Applier applier,
-      Offers offers,
-      @Nullable GroupCheckpointing checkpointing,
-      Grants grants) {}
 
   private record Receiver(int group, int node) {}
 
@@ -104,7 +79,7 @@ public final class CatchUpServer {
   }
 
   /** Answers a request with the values of a replica, except those that are on their way. */
-  synchronized void serve(Source group, int node, Learned answer) {
+  synchronized void serve(ReplicaParts group, int node, Learned answer) {
     if (withholdsLog(group, node, answer.first())) {
       return;
     }
@@ -127,11 +102,11 @@ public final class CatchUpServer {
   }
 
   /** Answers a request from the log. */
-  synchronized void serve(Source group, int node, long from, long upTo) {
+  synchronized void serve(ReplicaParts group, int node, long from, long upTo) {
     if (!withholdsLog(group, node, from)) {
       Receiver to = new Receiver(group.id(), node);
       if (from > store.cleanedUpTo(to.group)) {
-        readers.asked(to.group, node, from, group.status().view().chosenUpTo());
+        readers.asked(to.group, node, from, group.view().chosenUpTo());
       }
       readLater(group, to, asked(to, from), upTo);
     }
@@ -143,15 +118,15 @@ public final class CatchUpServer {
    *
    * @return whether the request must not be answered from the log
    */
-  private boolean withholdsLog(Source group, int node, long from) {
+  private boolean withholdsLog(ReplicaParts group, int node, long from) {
     LifeView life = group.life().view();
     Decision decision = life.dispute().decision();
     GroupCheckpointing checkpointing = group.checkpointing();
     if (from > 1
         || decision.round() == 0
         || checkpointing == null
-        || group.life().isWitness()
-        || group.grants().isWitness(node)) {
+        || group.isWitness()
+        || group.services().peers().grants().isWitness(node)) {
       return false;
     }
     if (checkpointing.checkpoints().newest() < Math.max(1, decision.instance())
@@ -181,7 +156,7 @@ public final class CatchUpServer {
     return stream;
   }
 
-  private void readLater(Source group, Receiver to, ValueStream stream, long upTo) {
+  private void readLater(ReplicaParts group, Receiver to, ValueStream stream, long upTo) {
     boolean isWanted = stream.next() <= upTo && stream.room(flow.bulk(to.node)) > 0;
     if (isWanted && reading.put(stream, upTo) == null) {
       Runnable dequeued = readers.queued(to.group, to.node);
@@ -194,7 +169,7 @@ public final class CatchUpServer {
     }
   }
 
-  private void readAndSend(Source group, Receiver to, ValueStream stream) {
+  private void readAndSend(ReplicaParts group, Receiver to, ValueStream stream) {
     long from;
     long upTo;
     int room;
@@ -224,7 +199,7 @@ public final class CatchUpServer {
         return; // A later request was answered meanwhile, or has its own task.
       }
       if (!piece.values.isEmpty()) {
-        send(group, to, stream, piece, upTo, group.status().view().founding());
+        send(group, to, stream, piece, upTo, group.view().founding());
         readLater(group, to, stream, upTo);
       }
       if (!stream.isEmpty()) {
@@ -234,11 +209,11 @@ public final class CatchUpServer {
     GroupCheckpointing checkpointing = group.checkpointing();
     if (checkpointing != null) {
       Runnable offer = () -> checkpointing.sending().offer(to.node, from);
-      group.offers().unlessLogIsKept(to.node, from, offer, pace.of(BackgroundJob.CATCH_UP));
+      group.survey().unlessLogIsKept(to.node, from, offer, pace.of(BackgroundJob.CATCH_UP));
     }
   }
 
-  private void read(Source group, long from, long upTo, Piece into) throws IOException {
+  private void read(ReplicaParts group, long from, long upTo, Piece into) throws IOException {
     for (long instance = from; instance <= upTo && into.bytes < into.maxBytes; instance++) {
       LogRecord record = store.read(group.id(), instance);
       if (record == null
@@ -250,7 +225,7 @@ public final class CatchUpServer {
   }
 
   private void send(
-      Source group,
+      ReplicaParts group,
       Receiver to,
       ValueStream stream,
       Piece piece,
@@ -262,7 +237,7 @@ public final class CatchUpServer {
     // A replica that returns must hear of the decision first. Rule H14.
     Envelope.Builder envelope =
         MessageCodec.write(to.group, message).toBuilder()
-            .setDecision(DisputeCodec.write(group.life().view().dispute().decision()));
+            .setDecision(DisputeCodec.write(group.decision()));
     // The skips save the learner a failure at their commands. Rule K4.
     if (skips.all().stream().anyMatch(skip -> skip.decidedAt() >= first)) {
       envelope.getLearnedBuilder().setSkips(ByteString.copyFrom(skips.encode()));

@@ -11,8 +11,6 @@ import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.Labels;
-import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,12 +42,9 @@ final class ChangeRequests implements ReconfigurableGroup {
     Supplier<Optional<String>> of(long version, List<MembershipChange> changes);
   }
 
-  private final int node;
-  private final Labels labels;
+  private final GroupContext context;
   private final int boot;
   private final GroupOptions options;
-  private final RunLoop loop;
-  private final Executor callbacks;
   private final Clock clock;
   private final Consumer<Event> step;
   private final Supplier<GroupView> view;
@@ -77,12 +72,10 @@ final class ChangeRequests implements ReconfigurableGroup {
       IntFunction<Optional<String>> whyTooOld,
       StateCheck states,
       Consumer<Event> step) {
-    this.labels = context.labels();
-    this.node = context.node();
+    this.context = context;
     this.boot = boot;
     this.options = context.options();
-    this.loop = context.loop();
-    this.callbacks = context.callbacks();
+
     this.clock = context.clock();
     this.view = view;
     this.whyTooOld = whyTooOld;
@@ -138,7 +131,7 @@ final class ChangeRequests implements ReconfigurableGroup {
               Status.OVERLOADED,
               MAX_PENDING_CHANGES
                   + " other membership changes wait in group "
-                  + labels.ofGroup(options.id())));
+                  + context.groupLabel()));
     }
     long patience = Math.min(CATCH_UP_NANOS, options.proposeTimeout().toNanos());
 
@@ -175,23 +168,32 @@ final class ChangeRequests implements ReconfigurableGroup {
       Supplier<Optional<String>> obstacle,
       ProposeCallback callback) {
     long deadline = clock.nanos() + options.proposeTimeout().toNanos();
-    loop.execute(
-        () -> {
-          Optional<ProposeResult> refused =
-              changes.stream()
-                  .map(this::refusal)
-                  .flatMap(Optional::stream)
-                  .findFirst()
-                  .map(why -> ProposeResult.of(Status.CONFLICT, why))
-                  .or(() -> obstacle.get().map(why -> ProposeResult.of(Status.NOT_CAUGHT_UP, why)));
-          if (refused.isPresent()) {
-            Executor executor = callback instanceof LibraryCallback ? loop : callbacks;
-            executor.execute(() -> callback.done(refused.get()));
-            return;
-          }
-          Value.Change change = new Value.Change(expected, node, boot, ++lastNumber, changes);
-          step.accept(new Event.ChangeMembership(callback, Value.change(change), force, deadline));
-        });
+    context
+        .loop()
+        .execute(
+            () -> {
+              Optional<ProposeResult> refused =
+                  changes.stream()
+                      .map(this::refusal)
+                      .flatMap(Optional::stream)
+                      .findFirst()
+                      .map(why -> ProposeResult.of(Status.CONFLICT, why))
+                      .or(
+                          () ->
+                              obstacle
+                                  .get()
+                                  .map(why -> ProposeResult.of(Status.NOT_CAUGHT_UP, why)));
+              if (refused.isPresent()) {
+                Executor executor =
+                    callback instanceof LibraryCallback ? context.loop() : context.callbacks();
+                executor.execute(() -> callback.done(refused.get()));
+                return;
+              }
+              Value.Change change =
+                  new Value.Change(expected, context.node(), boot, ++lastNumber, changes);
+              step.accept(
+                  new Event.ChangeMembership(callback, Value.change(change), force, deadline));
+            });
   }
 
   /** Returns why the node that a change adds must not become a member. Rule U6. */
@@ -207,12 +209,14 @@ final class ChangeRequests implements ReconfigurableGroup {
   /** Returns a future that completes at the given time, or when the group stops. Thread: any. */
   private CompletableFuture<Void> pauseUntil(long nanos) {
     CompletableFuture<Void> pause = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          pauses.removeIf(CompletableFuture::isDone);
-          pauses.add(pause);
-          loop.at(nanos, () -> pause.complete(null));
-        });
+    context
+        .loop()
+        .execute(
+            () -> {
+              pauses.removeIf(CompletableFuture::isDone);
+              pauses.add(pause);
+              context.loop().at(nanos, () -> pause.complete(null));
+            });
     return pause;
   }
 

@@ -80,7 +80,14 @@ record CheckpointHooks(
     return new GroupCheckpointing(
         scheduler,
         new CheckpointLoader(
-            context, kept, applier, newMachines, inUse, scheduler, transport.progress()),
+            context,
+            kept,
+            applier,
+            newMachines,
+            inUse,
+            scheduler,
+            transport.progress(),
+            kept.newest()),
         cleaner,
         this);
   }
@@ -108,31 +115,9 @@ record CheckpointHooks(
 
   @Override
   public CheckpointFetcher newFetcher() {
-    return services
-        .peers()
-        .checkpoints()
-        .fetcher(
-            new FetchingGroup(
-                context.options().id(),
-                status::view,
-                core,
-                life,
-                this::hasReplayed,
-                services.peers().grants(),
-                services.peers().facts(),
-                () -> services.facts().predecessorOf(context.node(), context.options().id())),
-            kept,
-            context.options().retryPeriod().toNanos());
-  }
-
-  /**
-   * A checkpoint must not take the machines past a command of their own log at which they throw. On
-   * a full disk, they may be unable to execute that log. Rule K2.
-   */
-  private boolean hasReplayed() {
-    return applier.appliedUpTo() >= life.view().replayUpTo()
-        || life.view().isRebuilding()
-        || services.resources().storage().log().isDiskNearlyFull();
+    FetchingGroup group = new FetchingGroup(context, services, status, life, applier, core);
+    long retryNanos = context.options().retryPeriod().toNanos();
+    return new CheckpointFetcher(group, kept, services.peers().checkpoints(), retryNanos);
   }
 
   /** Machines that lag read from the log, even if a received checkpoint covers the values. */

@@ -1,42 +1,41 @@
 package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.api.Membership;
+import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointReceiver;
 import io.github.skywalker.paxos.protocol.core.Event;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
+import io.github.skywalker.paxos.runtime.GroupContext;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 
 /**
  * Passes the checkpoints that other nodes offer or send to the core and the life of a replica.
  * Thread: any.
  *
  * @param core steps the core on the group loop
- * @param hasReplayed whether the machines have executed the log that the replica had at its start
- * @param predecessor see {@link CatalogFacts#predecessorOf}
  */
 record FetchingGroup(
-    int id,
-    Supplier<GroupView> view,
-    Consumer<Event> core,
+    GroupContext context,
+    NodeServices services,
+    ReplicaStatus status,
     LifeLoop life,
-    BooleanSupplier hasReplayed,
-    Grants grants,
-    PeerFacts peers,
-    IntSupplier predecessor)
+    Applier applier,
+    Consumer<Event> core)
     implements CheckpointReceiver {
 
   @Override
+  public int id() {
+    return context.options().id();
+  }
+
+  @Override
   public boolean needs(long instance) {
-    return instance > view.get().chosenUpTo() || repairs(instance);
+    return instance > status.view().chosenUpTo() || repairs(instance);
   }
 
   @Override
@@ -46,18 +45,18 @@ record FetchingGroup(
 
   @Override
   public long chosenUpTo() {
-    return view.get().chosenUpTo();
+    return status.view().chosenUpTo();
   }
 
   @Override
   public Set<Integer> peersAhead() {
-    GroupView present = view.get();
+    GroupView present = status.view();
     Set<Integer> ahead = new TreeSet<>();
     present
         .peers()
         .forEach(
             (peer, upTo) -> {
-              if (upTo > present.chosenUpTo() && peers.isUp(peer)) {
+              if (upTo > present.chosenUpTo() && services.peers().facts().isUp(peer)) {
                 ahead.add(peer);
               }
             });
@@ -66,9 +65,19 @@ record FetchingGroup(
 
   @Override
   public boolean accepts(int peer) {
-    boolean isEmpty = view.get().chosenUpTo() == 0;
-    return life.view().acceptsStateOf(peer, peer == predecessor.getAsInt(), isEmpty)
-        && hasReplayed.getAsBoolean();
+    boolean isEmpty = status.view().chosenUpTo() == 0;
+    int predecessor = services.facts().predecessorOf(context.node(), id());
+    return life.view().acceptsStateOf(peer, peer == predecessor, isEmpty) && hasReplayed();
+  }
+
+  /**
+   * A checkpoint must not take the machines past a command of their own log at which they throw. On
+   * a full disk, they may be unable to execute that log. Rule K2.
+   */
+  private boolean hasReplayed() {
+    return applier.appliedUpTo() >= life.view().replayUpTo()
+        || life.view().isRebuilding()
+        || services.resources().storage().log().isDiskNearlyFull();
   }
 
   @Override
@@ -85,12 +94,12 @@ record FetchingGroup(
 
   private boolean repairs(long instance) {
     long wanted = life.view().wantedInstance();
-    return wanted > 0 && instance >= wanted && view.get().disagreement() == null;
+    return wanted > 0 && instance >= wanted && status.view().disagreement() == null;
   }
 
   @Override
   public Membership founding() {
-    return view.get().founding();
+    return status.view().founding();
   }
 
   @Override
@@ -106,10 +115,10 @@ record FetchingGroup(
 
   @Override
   public boolean admits(int peer, GroupImage image, OptionalInt lastChecksum) {
-    if (repairs(image.instance()) && image.instance() <= view.get().chosenUpTo()) {
+    if (repairs(image.instance()) && image.instance() <= status.view().chosenUpTo()) {
       lastChecksum.ifPresent(last -> compare(peer, image.instance(), last));
     }
-    boolean contradicts = view.get().isContradictedBy(image);
+    boolean contradicts = status.view().isContradictedBy(image);
     if (contradicts) {
       core.accept(new Event.Contradicted(peer));
     }
@@ -118,7 +127,7 @@ record FetchingGroup(
 
   @Override
   public boolean offered(int peer) {
-    boolean disagrees = view.get().disagreement() != null;
+    boolean disagrees = status.view().disagreement() != null;
     if (disagrees) {
       core.accept(new Event.Deleted(peer));
     }
@@ -127,6 +136,8 @@ record FetchingGroup(
 
   @Override
   public void fitsOnlyInPlace(GroupImage image, long bytes) {
-    life.post(new LifeEvent.RoomLacked(bytes, grants.rolesOf(image.membership()).full()));
+    life.post(
+        new LifeEvent.RoomLacked(
+            bytes, services.peers().grants().rolesOf(image.membership()).full()));
   }
 }

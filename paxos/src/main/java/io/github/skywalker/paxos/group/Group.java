@@ -129,7 +129,7 @@ public final class Group {
     this.versions = new GroupVersions(context, services, status, newMachines);
     this.proposals = createProposals(wiring);
     MachineResults results =
-        new MachineResults(options, services, status, life, proposals, wiring, post);
+        new MachineResults(context, services, status, life, proposals, wiring, post);
     Lanes.Lane lane = resources.loops().newMachineLane(id);
     this.applier =
         new Applier(
@@ -191,7 +191,9 @@ public final class Group {
     this.transfers = new MasterTransfers(parts, post);
     this.watch = new ApplicationWatch(parts, transfers);
     this.readOnly = new ReadOnlyGroup(parts, versions, watch);
-    replica.setDeliveries(new GroupDeliveries(options, services, checkpointing));
+    NodeServices.Peers peers = services.peers();
+    replica.setDeliveries(
+        new GroupDeliveries(options, peers, peers.network().flow(), checkpointing));
     OutcomeHandler outcomes = new OutcomeHandler(parts, results);
     this.groupLoop = new GroupLoop(parts, replica, outcomes);
     MachineLife machines = resources.machines().of(options);

@@ -10,19 +10,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The progress of the messages of one group, from the measurements of its node. Thread: group loop.
  */
-final class GroupDeliveries implements Deliveries {
-  private final GroupOptions options;
-  private final NodeServices.Peers peers;
-  private final Flow flow;
-  private final @Nullable GroupCheckpointing checkpointing;
-
-  GroupDeliveries(
-      GroupOptions options, NodeServices services, @Nullable GroupCheckpointing checkpointing) {
-    this.options = options;
-    this.peers = services.peers();
-    this.flow = services.peers().network().flow();
-    this.checkpointing = checkpointing;
-  }
+record GroupDeliveries(
+    GroupOptions options,
+    NodeServices.Peers peers,
+    Flow flow,
+    @Nullable GroupCheckpointing checkpointing)
+    implements Deliveries {
 
   @Override
   public long roundTripNanos() {

@@ -34,7 +34,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.BiConsumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * are executed again, and passed to the machines. All later values in the log are votes (Rule D6).
  *
  * <p>If the log is damaged, the group learns the lost values before it votes again, or only learns,
- * or halts (Rules X1, X2).
+ * or halts (Rules X1, X2). An opener is used once.
  */
 public final class GroupOpener {
 
@@ -66,10 +65,13 @@ public final class GroupOpener {
   private final GroupOptions group;
   private final NodeOptions node;
   private final NodeStorage storage;
-  private final LongSupplier tailShare;
+  private final LogStore store;
   private final NodeServices services;
   private final BiConsumer<Group, HeartbeatState.News> onNews;
   private @Nullable GroupCheckpoints listed;
+
+  /** The records that a damaged log has lost, if they can be learned again; else null. */
+  private @Nullable LostRecords losses;
 
   /** Creates an opener whose group calls {@code onNews} when the next heartbeat must report it. */
   public GroupOpener(
@@ -78,7 +80,7 @@ public final class GroupOpener {
     this.group = group;
     this.node = services.resources().options();
     this.storage = services.resources().storage();
-    this.tailShare = services.limits().tailShare();
+    this.store = storage.log();
     this.services = services;
   }
 
@@ -120,14 +122,11 @@ public final class GroupOpener {
   }
 
   private Group open(boolean isNew, int originBoot) throws IOException {
-    LogStore store = storage.log();
+
     String lost = store.damageOf(group.id());
     if (isNew && lost != null) {
       throw new DamagedException(
-          lost
-              + " Group "
-              + services.labels().ofGroup(group.id())
-              + " may have been removed from this node for good.");
+          lost + " Group " + label() + " may have been removed from this node for good.");
     }
     String unreadable = null;
     LogRecordCodec.@Nullable State state = null;
@@ -146,16 +145,13 @@ public final class GroupOpener {
           String.format(
               "Group %s was removed from node %s, and ids of groups cannot be used again. Remove"
                   + " it from the options, or give the new group another id",
-              services.labels().ofGroup(group.id()),
-              services.labels().ofNode(node.self().nodeId())));
+              label(), services.labels().ofNode(node.self().nodeId())));
     }
     Membership founding = FOUNDERS.intern(founding(state));
     // Without the founding membership, the remaining values cannot be executed.
-    LostRecords losses = lost == null || founding.members().isEmpty() ? null : losses(store);
-    Ballot promised = state == null ? Ballot.ZERO : state.promised();
-    if (losses != null) {
-      promised = losses.promised();
-    }
+    losses = lost == null || founding.members().isEmpty() ? null : findLosses();
+    Ballot stored = state == null ? Ballot.ZERO : state.promised();
+    Ballot promised = losses == null ? stored : losses.promised();
     Replica replica =
         new Replica(
             options(originBoot == 0 ? storage.boot() : originBoot),
@@ -184,8 +180,7 @@ public final class GroupOpener {
         unreadable != null || kept == null
             ? unreadable
             : StoredStateCheck.earlierRefusal(kept, opened.applier().heldUpTo());
-    String fault =
-        refusal != null ? refusal : fill(store, kept, returns ? 0 : hint, losses, replica, opened);
+    String fault = refusal != null ? refusal : fill(kept, returns ? 0 : hint, replica, opened);
     if (returns) {
       replica.releaseKeptPromise();
     }
@@ -202,7 +197,7 @@ public final class GroupOpener {
     if (isEmpty && node.managed().isPresent() && group.id() > Catalog.GROUP) {
       setFirstTurn(replica, founding);
     }
-    if (replica.state().membership().members().size() == 1 && lacksRoomForCopy(store)) {
+    if (replica.state().membership().members().size() == 1 && lacksRoomForCopy()) {
       replica.startWithoutRoom();
     }
     replica.setLagBudget(services.limits().lagBudget());
@@ -229,7 +224,7 @@ public final class GroupOpener {
               "Group %s begins from an imported state, but a machine already has a stored one:"
                   + " executedUpTo() is %s. Nothing was changed. Give the machine an empty"
                   + " directory, and import the former files",
-              services.labels().ofGroup(group.id()), opened.applier().heldUpTo()));
+              label(), opened.applier().heldUpTo()));
     }
     if (!replica.onlyLearns()) {
       replica.awaitState();
@@ -241,6 +236,10 @@ public final class GroupOpener {
     return services.resources().machines().sourceOf(group);
   }
 
+  private String label() {
+    return services.labels().ofGroup(group.id());
+  }
+
   private void resumeOutputs(Group opened, CheckedFile outputs, boolean isTrusted)
       throws IOException {
     try {
@@ -250,7 +249,7 @@ public final class GroupOpener {
     } catch (DamagedException damaged) {
       log.warn(
           "Group {}: repeated request ids get no output from this node: {}",
-          services.labels().ofGroup(group.id()),
+          label(),
           damaged.getMessage());
     }
     outputs.delete();
@@ -266,15 +265,15 @@ public final class GroupOpener {
   /**
    * Whether the log would come near the reserve if all groups wrote their votes again. Rule A12.
    */
-  private boolean lacksRoomForCopy(LogStore store) throws IOException {
+  private boolean lacksRoomForCopy() throws IOException {
     return store.spareBytes() - node.diskReserveBytes() < store.usedBytes();
   }
 
   /** Returns the lost records of a damaged group; null if it may have lost votes for good. */
-  private @Nullable LostRecords losses(LogStore store) throws IOException {
+  private @Nullable LostRecords findLosses() throws IOException {
     try {
-      LostRecords losses = LostRecords.of(store, group.id());
-      return losses.canBeLearned() ? losses : null;
+      LostRecords found = LostRecords.of(store, group.id());
+      return found.canBeLearned() ? found : null;
     } catch (DamagedException unreadable) {
       return null; // The group then only learns, because of the damage that was found first.
     }
@@ -290,7 +289,7 @@ public final class GroupOpener {
         group.retryPeriod().toNanos(),
         group.maxElectionDelay().toNanos(),
         node.lease().toNanos(),
-        tailShare,
+        services.limits().tailShare(),
         services.resources().world().seed(),
         group.id(),
         group.useMaster() && group.fastFailover(),
@@ -308,7 +307,7 @@ public final class GroupOpener {
               "Group %s was founded with %s, as the log of node %s shows, but its options name %s."
                   + " The founding membership never changes: use the one from the log. Later"
                   + " memberships are in the log, too",
-              services.labels().ofGroup(group.id()),
+              label(),
               state.founding().members(),
               services.labels().ofNode(node.self().nodeId()),
               given.members()));
@@ -319,27 +318,16 @@ public final class GroupOpener {
   /**
    * Restores the replica from the checkpoints and the log.
    *
-   * @param losses what a damaged log has lost, if it can be learned again; else null
    * @return the reason for which the group must halt; null if it can take part
    */
   private @Nullable String fill(
-      LogStore store,
-      @Nullable GroupCheckpoints kept,
-      long stateHint,
-      @Nullable LostRecords losses,
-      Replica replica,
-      Group opened)
+      @Nullable GroupCheckpoints kept, long stateHint, Replica replica, Group opened)
       throws IOException {
     long last = store.last(group.id());
     Progress progress =
         new Progress(
             services.resources().world().clock(),
-            (done, all) ->
-                log.info(
-                    "Group {}: replayed {} of {} instances",
-                    services.labels().ofGroup(group.id()),
-                    done,
-                    all));
+            (done, all) -> log.info("Group {}: replayed {} of {} instances", label(), done, all));
     String found = store.damageOf(group.id());
     String damage = losses == null ? found : null;
     long hint = 0; // Stays 0 for a damaged log, whose newest records may be lost.
@@ -347,7 +335,7 @@ public final class GroupOpener {
       if (losses != null) {
         hint = losses.hint();
       } else if (damage == null) {
-        hint = hint(store, stateHint, last, progress);
+        hint = hint(stateHint, last, progress);
       }
     } catch (DamagedException unreadable) {
       damage = unreadable.getMessage();
@@ -356,13 +344,13 @@ public final class GroupOpener {
     boolean isKept =
         kept != null && !kept.markers().isLoading() && opened.applier().machines().storeOwnState();
     long applied = isKept ? opened.applier().heldUpTo() : 0;
-    String fault = kept == null ? null : restore(store, kept, hint, losses, replica, opened);
+    String fault = kept == null ? null : restore(kept, hint, replica, opened);
     try {
       if (fault == null && damage == null) {
-        fault = replay(store, hint, last, losses, replica, opened, progress);
+        fault = replay(hint, last, replica, opened, progress);
       }
       if (fault == null && found == null && damage == null && !replica.onlyLearns()) {
-        noteApplied(store, applied, last, replica);
+        noteApplied(applied, last, replica);
       }
     } catch (DamagedException unreadable) {
       damage = unreadable.getMessage();
@@ -380,16 +368,13 @@ public final class GroupOpener {
       @Nullable String found, long hint, LostRecords losses, Replica replica, Group opened) {
     long from = replica.chosenUpTo() + 1;
     if (from > hint) {
-      log.error(
-          "Group {}: {} The lost records are not needed any more.",
-          services.labels().ofGroup(group.id()),
-          found);
+      log.error("Group {}: {} The lost records are not needed any more.", label(), found);
       return;
     }
     log.error(
         "Group {}: {} All votes that may be lost were for chosen values. The group learns the"
             + " instances from {} to {} again, and then votes on this node.",
-        services.labels().ofGroup(group.id()),
+        label(),
         found,
         from,
         hint);
@@ -401,16 +386,9 @@ public final class GroupOpener {
    * Starts the replica from the newest intact checkpoint, if there is one.
    *
    * @param hint the instance up to which the log shows all instances to be chosen
-   * @param losses what a damaged log has lost, if it can be learned again; else null
    * @return the reason for which the group must halt; null if it can take part
    */
-  private @Nullable String restore(
-      LogStore store,
-      GroupCheckpoints kept,
-      long hint,
-      @Nullable LostRecords losses,
-      Replica replica,
-      Group opened)
+  private @Nullable String restore(GroupCheckpoints kept, long hint, Replica replica, Group opened)
       throws IOException {
     // A crash during a load may have left a half-replaced state. Rule C6.
     boolean trusted = !kept.markers().isLoading();
@@ -451,12 +429,10 @@ public final class GroupOpener {
       }
     }
     // Another member can send the state. Rule H3.
-    if (canFetchLostState(store, replica, opened)) {
+    if (canFetchLostState(replica, opened)) {
       String detail = "no intact checkpoint covers the deleted part of its log";
-      opened
-          .life()
-          .step(
-              new LifeEvent.FaultFound(StateFault.ofCheckpoints(RepairCause.DAMAGED_FILE, detail)));
+      StateFault lack = StateFault.ofCheckpoints(RepairCause.DAMAGED_FILE, detail);
+      opened.life().step(new LifeEvent.FaultFound(lack));
     } else if (found != null || fault != null) {
       return null;
     } else if (!trusted && opened.applier().heldUpTo() > 0) {
@@ -473,7 +449,7 @@ public final class GroupOpener {
   }
 
   /** Whether no checkpoint covers the deleted part of an intact log, and another node has one. */
-  private boolean canFetchLostState(LogStore store, Replica replica, Group opened) {
+  private boolean canFetchLostState(Replica replica, Group opened) {
     return replica.chosenUpTo() < store.cleanedUpTo(group.id())
         && store.damageOf(group.id()) == null
         && !opened.isWitness()
@@ -488,16 +464,9 @@ public final class GroupOpener {
    * @return the reason for which the group must halt; null if it can take part
    */
   private @Nullable String replay(
-      LogStore store,
-      long hint,
-      long last,
-      @Nullable LostRecords losses,
-      Replica replica,
-      Group opened,
-      Progress progress)
-      throws IOException {
+      long hint, long last, Replica replica, Group opened, Progress progress) throws IOException {
     long covered = replica.chosenUpTo();
-    if (canFetchLostState(store, replica, opened)) { // The votes above the hint are complete.
+    if (canFetchLostState(replica, opened)) { // The votes above the hint are complete.
       covered = Math.max(hint, store.cleanedUpTo(group.id()));
       replica.learnAgain(covered);
       opened.groupLoop().announceWhenVoting();
@@ -538,8 +507,7 @@ public final class GroupOpener {
    * Makes the replica compare the values that a machine has applied, and that the log holds only as
    * votes. The machine skips them when they are chosen again. Rule V6.
    */
-  private void noteApplied(LogStore store, long applied, long last, Replica replica)
-      throws IOException {
+  private void noteApplied(long applied, long last, Replica replica) throws IOException {
     long missing = applied - replica.chosenUpTo();
     for (long at = replica.chosenUpTo() + 1; at <= Math.min(applied, last); at++) {
       LogRecord record = store.read(group.id(), at);
@@ -554,7 +522,7 @@ public final class GroupOpener {
               + " instances. If the group has reached them, they are skipped without a comparison."
               + " If the files of the machine are not from this group, stop the node and delete"
               + " them.",
-          services.labels().ofGroup(group.id()),
+          label(),
           applied,
           missing);
     }
@@ -566,8 +534,7 @@ public final class GroupOpener {
    * one that was written last. A value that is marked as chosen is a hint for its own instance: it
    * is written only when all earlier instances are known to be chosen.
    */
-  private long hint(LogStore store, long stateHint, long last, Progress progress)
-      throws IOException {
+  private long hint(long stateHint, long last, Progress progress) throws IOException {
     LogRecord newest = last == 0 ? null : store.read(group.id(), last);
     long hint =
         newest == null ? stateHint : Math.max(stateHint, LogRecordCodec.readHeld(newest).hint());

@@ -53,10 +53,6 @@ public final class LifeLoop {
     return life.setup().origin();
   }
 
-  boolean isWitness() {
-    return life.setup().isWitness();
-  }
-
   /** Steps the life on the group loop. */
   public void post(LifeEvent event) {
     loop.execute(() -> step(event));

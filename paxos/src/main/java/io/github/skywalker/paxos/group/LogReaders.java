@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.group;
 
+import com.google.common.collect.Table;
+import com.google.common.collect.TreeBasedTable;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointPins;
 import io.github.skywalker.util.Clock;
@@ -8,9 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -79,8 +78,8 @@ public final class LogReaders {
   private final Clock clock;
   private final Labels labels;
 
-  /** By {@link #key}, so that the readers of a group are adjacent. */
-  private final NavigableMap<Long, Reader> readers = new TreeMap<>();
+  /** The readers by group and node. Guarded by this object. */
+  private final Table<Integer, Integer, Reader> readers = TreeBasedTable.create();
 
   private long sweptAt;
 
@@ -90,17 +89,13 @@ public final class LogReaders {
     this.sweptAt = clock.nanos();
   }
 
-  private static long key(int group, int node) {
-    return (long) group << Integer.SIZE | Integer.toUnsignedLong(node);
-  }
-
   /** Notes a request. One for an earlier instance only compares a value, or is a repetition. */
   synchronized void asked(int group, int node, long from, long chosenUpTo) {
     long now = clock.nanos();
-    Reader reader = readers.get(key(group, node));
+    Reader reader = readers.get(group, node);
     if (reader == null || (from > reader.from && !reader.advances(now))) {
       reader = new Reader(from, chosenUpTo, now);
-      readers.put(key(group, node), reader);
+      readers.put(group, node, reader);
     } else if (from > reader.from) {
       reader.advance(from, chosenUpTo, now);
     }
@@ -109,7 +104,7 @@ public final class LogReaders {
 
   /** Notes that a replica waits for a read of this node, until the returned task has run. */
   synchronized Runnable queued(int group, int node) {
-    Reader reader = readers.get(key(group, node));
+    Reader reader = readers.get(group, node);
     if (reader == null) {
       return () -> {};
     }
@@ -127,13 +122,13 @@ public final class LogReaders {
 
   /** Notes that the newest value was sent to a replica. */
   synchronized void caughtUp(int group, int node) {
-    readers.remove(key(group, node));
+    readers.remove(group, node);
   }
 
   /** Returns the last instance of a group that no advancing replica needs. */
   synchronized long unneededUpTo(int group) {
     long now = clock.nanos();
-    return readers.subMap(key(group, 0), true, key(group, -1), true).values().stream()
+    return readers.row(group).values().stream()
         .filter(reader -> reader.advances(now))
         .mapToLong(reader -> reader.from - 1)
         .min()
@@ -155,22 +150,22 @@ public final class LogReaders {
   /** Returns one warning for each node whose replicas do not gain on their groups. */
   public synchronized List<Health.Problem> warnings() {
     long now = clock.nanos();
-    Map<Integer, SortedMap<Integer, Reader>> slow = new TreeMap<>();
-    readers.forEach(
-        (key, reader) -> {
-          if (reader.advances(now)
-              && reader.chosenRate > 0
-              && reader.learnedRate <= reader.chosenRate) {
-            slow.computeIfAbsent(key.intValue(), none -> new TreeMap<>())
-                .put((int) (key >> Integer.SIZE), reader);
-          }
-        });
+    Table<Integer, Integer, Reader> slow = TreeBasedTable.create(); // By node and group.
+
+    for (var each : readers.cellSet()) {
+      Reader reader = each.getValue();
+      if (reader.advances(now)
+          && reader.chosenRate > 0
+          && reader.learnedRate <= reader.chosenRate) {
+        slow.put(each.getColumnKey(), each.getRowKey(), reader);
+      }
+    }
     List<Health.Problem> warnings = new ArrayList<>();
-    slow.forEach((node, byGroup) -> warnings.add(warning(node, byGroup)));
+    slow.rowMap().forEach((node, byGroup) -> warnings.add(warning(node, byGroup)));
     return warnings;
   }
 
-  private Health.Problem warning(int node, SortedMap<Integer, Reader> byGroup) {
+  private Health.Problem warning(int node, Map<Integer, Reader> byGroup) {
     return Health.Problem.of(
         new TreeSet<>(byGroup.keySet()),
         String.format(

@@ -6,7 +6,6 @@ import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.ManagedOptions;
-import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.api.Status;
@@ -22,6 +21,7 @@ import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.heartbeats.Shortages;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.protocol.life.StateFault;
+import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.Labels;
@@ -52,6 +52,7 @@ final class MachineResults implements ApplyListener {
     boolean fallBack(long instance, String why);
   }
 
+  private final GroupContext context;
   private final GroupOptions options;
   private final ReplicaStatus status;
   private final Shortages shortages;
@@ -63,7 +64,6 @@ final class MachineResults implements ApplyListener {
   private final LifeLoop life;
   private final Proposals proposals;
   private final Probe probe;
-  private final NodeObserver observer;
   private final StateCapture stateCapture;
 
   /** Whether the group was stopped or removed, rather than halted. */
@@ -82,14 +82,15 @@ final class MachineResults implements ApplyListener {
   private String fullDisks = "";
 
   MachineResults(
-      GroupOptions options,
+      GroupContext context,
       NodeServices services,
       ReplicaStatus status,
       LifeLoop life,
       Proposals proposals,
       Host host,
       Consumer<Event> core) {
-    this.options = options;
+    this.context = context;
+    this.options = context.options();
     this.isEphemeral =
         services.resources().options().managed().filter(ManagedOptions::ephemeral).isPresent();
     this.status = status;
@@ -100,9 +101,8 @@ final class MachineResults implements ApplyListener {
     this.life = life;
     this.proposals = proposals;
     this.probe = services.probe();
-    this.observer = services.resources().observer();
-    this.stateCapture =
-        new StateCapture(options, services.peers().comparison(), status, life, services.labels());
+
+    this.stateCapture = new StateCapture(context, services.peers().comparison(), status, life);
   }
 
   /** Notes that the group was stopped or removed. Thread: any. */
@@ -149,7 +149,7 @@ final class MachineResults implements ApplyListener {
           ProposeResult.of(
               Status.CANCELLED,
               "the proposal to group "
-                  + labels().ofGroup(options.id())
+                  + context.groupLabel()
                   + " was not executed before its deadline, and never will be");
       case FENCED ->
           ProposeResult.of(Status.CONFLICT, "the expected master version is not the current one");
@@ -291,7 +291,7 @@ final class MachineResults implements ApplyListener {
     if (fault != null) {
       log.error(
           "Group {}: instance {} cannot be applied.",
-          labels().ofGroup(options.id()),
+          context.groupLabel(),
           instance,
           printable(fault));
     }
@@ -314,9 +314,9 @@ final class MachineResults implements ApplyListener {
     stateCapture.restored();
     log.debug(
         "Group {}: the machines have loaded the checkpoint of instance {}.",
-        labels().ofGroup(options.id()),
+        context.groupLabel(),
         instance);
     probe.restored(options.id(), instance);
-    observer.restored(options.id(), instance);
+    context.observer().restored(options.id(), instance);
   }
 }

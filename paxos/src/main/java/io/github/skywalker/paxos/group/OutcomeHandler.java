@@ -24,7 +24,6 @@ import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.util.Interrupts;
 import io.github.skywalker.util.Invariant;
-import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import java.util.List;
@@ -49,12 +48,11 @@ final class OutcomeHandler implements Outcome.Handler {
   private static final String MASTER_LISTENER = "master listener";
 
   private final int node;
+  private final GroupContext context;
 
   private final ReplicaParts parts;
   private final Applier applier;
   private final MachineResults results;
-  private final Executor loop;
-  private final Executor callbacks;
   private final NodeObserver observer;
   private final GroupChanges changes;
   private final @Nullable CheckpointScheduler checkpoints;
@@ -80,14 +78,13 @@ final class OutcomeHandler implements Outcome.Handler {
   private long passedUpTo;
 
   OutcomeHandler(ReplicaParts parts, MachineResults results) {
-    GroupContext context = parts.context();
+    this.context = parts.context();
     this.results = results;
     this.node = context.node();
     this.options = context.options();
     this.parts = parts;
     this.applier = parts.applier();
-    this.loop = context.loop();
-    this.callbacks = context.callbacks();
+
     this.observer = context.observer();
     this.changes = parts.services().changes();
     this.checkpoints = parts.checkpoints();
@@ -138,7 +135,7 @@ final class OutcomeHandler implements Outcome.Handler {
     observer.decided(options.id(), outcome.instance(), outcome.verdicts().size());
     parts.advance().run();
     if (applier.feed().isUsed()) {
-      parts.context().progressed().run(); // The statistics show events and messages at once.
+      context.progressed().run(); // The statistics show events and messages at once.
     }
   }
 
@@ -189,7 +186,8 @@ final class OutcomeHandler implements Outcome.Handler {
             outcome.detail(),
             outcome.status() == Status.OK,
             false);
-    Executor executor = outcome.caller() instanceof LibraryCallback ? loop : callbacks;
+    Executor executor =
+        outcome.caller() instanceof LibraryCallback ? context.loop() : context.callbacks();
     executor.execute(() -> outcome.caller().done(result));
   }
 
@@ -222,7 +220,7 @@ final class OutcomeHandler implements Outcome.Handler {
     if (masterNotices == null) {
       masterNotices =
           new MasterNotices(
-              node, task -> applier.queue().inOrder(MASTER_LISTENER, task), callbacks);
+              node, task -> applier.queue().inOrder(MASTER_LISTENER, task), context.callbacks());
     }
     return masterNotices;
   }
@@ -266,8 +264,8 @@ final class OutcomeHandler implements Outcome.Handler {
       log.warn(
           "Group {}: node {} is no longer a member, and only follows the group. Version {} of the"
               + " membership is {}.",
-          labels().ofGroup(options.id()),
-          labels().ofNode(node),
+          context.groupLabel(),
+          context.nodeLabel(),
           membership.version(),
           membership.members());
     }
@@ -294,7 +292,7 @@ final class OutcomeHandler implements Outcome.Handler {
     long readable = Math.min(outcome.upTo(), parts.readableUpTo());
     if (outcome.from() <= readable) {
       CatchUpServer server = parts.services().peers().catchUp();
-      server.serve(parts.source(), outcome.node(), outcome.from(), readable);
+      server.serve(parts, outcome.node(), outcome.from(), readable);
     }
   }
 
@@ -304,13 +302,13 @@ final class OutcomeHandler implements Outcome.Handler {
         "Group {}, instance {}: {} a different value than node {} has executed. Until node {} knows"
             + " that a majority of the members holds its value, it does not vote, lead or answer"
             + " linearizable reads in the group.",
-        labels().ofGroup(options.id()),
+        context.groupLabel(),
         outcome.instance(),
         outcome.node() == node
             ? "the local log or vote count shows"
-            : "node " + labels().ofNode(outcome.node()) + " holds",
-        labels().ofNode(node),
-        labels().ofNode(node));
+            : "node " + context.labels().ofNode(outcome.node()) + " holds",
+        context.nodeLabel(),
+        context.nodeLabel());
     parts.announce().run(); // Tells the peers that this node does not vote.
     if (loader != null) {
       loader.noteDisagreement(outcome.instance());
@@ -325,10 +323,10 @@ final class OutcomeHandler implements Outcome.Handler {
             + " their data directories were put back to earlier copies, or are damaged. Replace"
             + " them by new nodes with new ids and empty data directories, with"
             + " \"skywalker replace-member\" or control().changeEverywhere.",
-        labels().ofGroup(options.id()),
-        labels().ofNode(node),
+        context.groupLabel(),
+        context.nodeLabel(),
         outcome.instance(),
-        labels().ofNodes(outcome.outvoted()));
+        context.labels().ofNodes(outcome.outvoted()));
     parts.announce().run(); // Tells the peers that this node votes again.
   }
 
@@ -340,25 +338,22 @@ final class OutcomeHandler implements Outcome.Handler {
             + " to an earlier copy. Node {} does not vote in that ballot. Replace node {} by a new"
             + " node with a new id and an empty data directory, with"
             + " \"skywalker replace-member\" or control().changeEverywhere.",
-        labels().ofGroup(options.id()),
-        labels().ofNode(outcome.node()),
+        context.groupLabel(),
+        context.labels().ofNode(outcome.node()),
         outcome.instance(),
-        labels().ofNode(node),
-        labels().ofNode(outcome.node()));
+        context.nodeLabel(),
+        context.labels().ofNode(outcome.node()));
   }
 
   @Override
   public void halted(Outcome.Halted outcome) {
     if (results.nodeLeaves()) {
-      log.debug(
-          "Group {} halts because node {} halts.",
-          labels().ofGroup(options.id()),
-          labels().ofNode(node));
+      log.debug("Group {} halts because node {} halts.", context.groupLabel(), context.nodeLabel());
     } else {
       log.error(
           "Group {} halts on node {}: {}.",
-          labels().ofGroup(options.id()),
-          labels().ofNode(node),
+          context.groupLabel(),
+          context.nodeLabel(),
           outcome.reason());
     }
     parts.announce().run(); // Tells the peers that the group has ended on this node.
@@ -381,8 +376,8 @@ final class OutcomeHandler implements Outcome.Handler {
     log.error(
         "Group {} only learns and serves reads on node {}, and does not vote: {} Other groups and"
             + " nodes are not affected.",
-        labels().ofGroup(options.id()),
-        labels().ofNode(node),
+        context.groupLabel(),
+        context.nodeLabel(),
         why);
     parts.announce().run(); // Tells the peers that this node does not vote.
     tellHalted(why);
@@ -402,7 +397,9 @@ final class OutcomeHandler implements Outcome.Handler {
   private <L> void tell(String kind, List<L> listeners, Consumer<L> news) {
     listeners.stream().filter(LibraryCallback.class::isInstance).forEach(news);
     List<L> ofUsers = ofApplication(listeners);
-    applier.queue().inOrder(kind, () -> callbacks.execute(() -> tellAll(kind, ofUsers, news)));
+    applier
+        .queue()
+        .inOrder(kind, () -> context.callbacks().execute(() -> tellAll(kind, ofUsers, news)));
   }
 
   private <L> void tellAll(String kind, List<L> listeners, Consumer<L> news) {
@@ -419,11 +416,7 @@ final class OutcomeHandler implements Outcome.Handler {
       news.accept(listener);
     } catch (Throwable fault) {
       MemoryAlarm.check(fault);
-      log.error("A {} of group {} failed.", kind, labels().ofGroup(options.id()), printable(fault));
+      log.error("A {} of group {} failed.", kind, context.groupLabel(), printable(fault));
     }
-  }
-
-  private Labels labels() {
-    return parts.context().labels();
   }
 }

@@ -284,12 +284,9 @@ public final class ProposalCheck {
 
   private @Nullable ProposeResult refusal(int bytes, ProposeOptions how) {
     GroupView now = facts.viewForUsers();
-    if (isWitness) {
-      return refused(Status.INVALID_NODE, now.master(), NoMachine.refusal(labels.ofNode(node)));
-    }
-    String unavailable = whyUnavailable(now);
-    if (unavailable != null) {
-      return ProposeResult.of(Status.UNAVAILABLE, unavailable);
+    ProposeResult unable = refusalOfAll(now);
+    if (unable != null) {
+      return unable;
     }
     if (facts.doubtsStoredState()) {
       return ProposeResult.of(Status.UNAVAILABLE, STATE_IN_DOUBT);
@@ -334,8 +331,13 @@ public final class ProposalCheck {
     return refusalByLag();
   }
 
-  private @Nullable String whyUnavailable(GroupView now) {
-    return now.haltReason() != null ? now.haltReason() : facts.whyNotFounded();
+  /** Returns the refusal if this replica takes no proposal of any kind; else null. */
+  private @Nullable ProposeResult refusalOfAll(GroupView now) {
+    if (isWitness) {
+      return refused(Status.INVALID_NODE, now.master(), NoMachine.refusal(labels.ofNode(node)));
+    }
+    String why = now.haltReason() != null ? now.haltReason() : facts.whyNotFounded();
+    return why == null ? null : ProposeResult.of(Status.UNAVAILABLE, why);
   }
 
   private @Nullable ProposeResult refusalByLag() {
@@ -388,12 +390,9 @@ public final class ProposalCheck {
 
   private @Nullable ProposeResult acceptAtMember(int bytes) {
     GroupView now = facts.viewForUsers();
-    if (isWitness) {
-      return refused(Status.INVALID_NODE, now.master(), NoMachine.refusal(labels.ofNode(node)));
-    }
-    String unavailable = whyUnavailable(now);
-    if (unavailable != null) {
-      return ProposeResult.of(Status.UNAVAILABLE, unavailable);
+    ProposeResult unable = refusalOfAll(now);
+    if (unable != null) {
+      return unable;
     }
     if (!isMember(now.membership())) {
       return notMember(now);

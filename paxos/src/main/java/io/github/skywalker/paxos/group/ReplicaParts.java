@@ -54,20 +54,9 @@ record ReplicaParts(
     return checkpointing == null ? null : checkpointing.checkpoints();
   }
 
-  CatchUpServer.Source source() {
-    return new CatchUpServer.Source(
-        id(),
-        status,
-        life,
-        applier,
-        survey::unlessLogIsKept,
-        checkpointing,
-        services.peers().grants());
-  }
-
   @Override
   public void serve(int node, Message.Learned answer) {
-    services.peers().catchUp().serve(source(), node, answer);
+    services.peers().catchUp().serve(this, node, answer);
   }
 
   @Override

@@ -10,7 +10,7 @@ import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.life.DisputeState;
 import io.github.skywalker.paxos.protocol.life.Evidence;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
-import io.github.skywalker.util.Labels;
+import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ final class StateCapture {
   private static final Logger log = LoggerFactory.getLogger(StateCapture.class);
 
   private final GroupOptions options;
-  private final Labels labels;
+  private final GroupContext context;
   private final StateComparison comparison;
   private final ReplicaStatus status;
   private final LifeLoop life;
@@ -40,13 +40,9 @@ final class StateCapture {
   private boolean hasLoaded;
 
   StateCapture(
-      GroupOptions options,
-      StateComparison comparison,
-      ReplicaStatus status,
-      LifeLoop life,
-      Labels labels) {
-    this.options = options;
-    this.labels = labels;
+      GroupContext context, StateComparison comparison, ReplicaStatus status, LifeLoop life) {
+    this.context = context;
+    this.options = context.options();
     this.comparison = comparison;
     this.status = status;
     this.life = life;
@@ -71,7 +67,7 @@ final class StateCapture {
       log.warn(
           "Group {}: the state at instance {} could not be captured for a comparison with other"
               + " nodes. The next comparison is after {} instances.",
-          labels.ofGroup(options.id()),
+          context.groupLabel(),
           instance,
           options.digestInstances(),
           printable(fault));

@@ -425,12 +425,8 @@ public final class ManagedRegistry implements HostedGroups {
             writer.write(Catalog.GROUP, founding, StateMachine.FIRST_USER_MACHINE_ID, file, image));
   }
 
-  private interface Writing {
-    void write(GroupWriter writer) throws IOException;
-  }
-
   /** Appends one batch while the next one is being read. Thread: the loop of checkpoints. */
-  private final class Appending implements GroupWriter.Log {
+  private final class Appending implements GroupWriter.Appender {
     private volatile CompletableFuture<Void> lastBatch = CompletableFuture.completedFuture(null);
 
     @Override
@@ -438,25 +434,24 @@ public final class ManagedRegistry implements HostedGroups {
       Futures.getChecked(lastBatch, IOException.class, WRITE_SECONDS, TimeUnit.SECONDS);
       lastBatch = ManagedRegistry.this.append(records);
     }
-
-    @Override
-    public long newestBatch() {
-      return resources.storage().log().newestBatch();
-    }
   }
 
   /** Erases a group that is not open, and writes it again on the loop of checkpoints. */
-  private CompletableFuture<Void> rewrite(int group, Writing writing) {
+  private CompletableFuture<Void> rewrite(int group, GroupWriter.Content content) {
     Appending log = new Appending();
     GroupWriter writer =
-        new GroupWriter(resources.world().disk(), resources.options().dataDirectory(), log);
+        new GroupWriter(
+            resources.world().disk(),
+            resources.options().dataDirectory(),
+            resources.storage().log(),
+            log);
     return erase(group, List.of())
         .thenCompose(
             nothing ->
                 call(
                     loops.ofCheckpoints(group),
                     () -> {
-                      writing.write(writer);
+                      content.writeTo(writer);
                       writer.flush();
                       return group;
                     }))

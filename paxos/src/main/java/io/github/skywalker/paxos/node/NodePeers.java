@@ -124,7 +124,8 @@ public final class NodePeers {
     for (GroupOptions group : options.groups()) { // Before a peer learns the format.
       var unused = storage.chooseFormat(group, resources.nodeId());
     }
-    this.network = resources.address().open(storage.dataId(), storage.boot(), admission, router);
+    this.network =
+        resources.address().open(storage.directory().dataId(), storage.boot(), admission, router);
     try {
       this.directory =
           new PeerDirectory(

@@ -5,7 +5,6 @@ import static io.github.skywalker.util.PrintableCopy.printable;
 import com.google.common.collect.Lists;
 import com.google.common.collect.MapMaker;
 import io.github.skywalker.api.CloseableMachine;
-import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.MemoryAlarm;
@@ -60,10 +59,8 @@ public final class MachineLife {
 
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-  /** The options with the machines, and the node that has taken them; null for discarded ones. */
-  private final @Nullable GroupOptions options;
-
-  private final @Nullable OpenMachines owner;
+  /** Tells the node that the machines are closed. */
+  private final Runnable forget;
 
   /** 1 from the first call of {@link #end} on, else 0. */
   private volatile int isEnding;
@@ -75,16 +72,10 @@ public final class MachineLife {
   private boolean isAnnounced;
   private boolean isClosing;
 
-  MachineLife(
-      int group,
-      List<StateMachine> machines,
-      @Nullable GroupOptions options,
-      @Nullable OpenMachines owner,
-      Labels labels) {
+  MachineLife(int group, List<StateMachine> machines, Runnable forget, Labels labels) {
     this.group = group;
     this.labels = labels;
-    this.options = options;
-    this.owner = owner;
+    this.forget = forget;
     List<CloseableMachine> own = new ArrayList<>();
     List<Integer> takenBefore = new ArrayList<>();
     for (StateMachine machine : machines) {
@@ -102,7 +93,7 @@ public final class MachineLife {
 
   /** Closes the machines of a replica that will not be opened, unless a node has taken them. */
   public static void discard(int group, List<StateMachine> machines, Labels labels) {
-    new MachineLife(group, machines, null, null, labels).close();
+    new MachineLife(group, machines, () -> {}, labels).close();
   }
 
   /** Throws if a machine belongs to another replica, or is closed. */
@@ -210,9 +201,7 @@ public final class MachineLife {
     }
     closeReplaced();
     close(own);
-    if (owner != null && options != null) {
-      owner.forget(options);
-    }
+    forget.run();
     closed.complete(null);
   }
 

@@ -180,11 +180,6 @@ public final class NodeStorage implements Closeable {
     return true;
   }
 
-  /** Returns the random id of the data directory. */
-  public byte[] dataId() {
-    return directory.dataId();
-  }
-
   /** Returns the boot count. */
   public int boot() {
     return boot;
@@ -228,16 +223,6 @@ public final class NodeStorage implements Closeable {
   /** Returns the stored facts about the node and its peers. */
   public NodeDirectory directory() {
     return directory;
-  }
-
-  /** Returns the longest lease that an earlier boot may have granted; 0 if there is none. */
-  public long formerLeaseNanos() {
-    return directory.longestLeaseNanos();
-  }
-
-  /** Stores the longest lease that may run from now on. Waits for the disk. */
-  public void noteLease(long nanos) throws IOException {
-    directory.noteLease(nanos);
   }
 
   /**

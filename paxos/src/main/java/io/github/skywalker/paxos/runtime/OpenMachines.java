@@ -42,12 +42,12 @@ public final class OpenMachines {
         first ->
             new ReplicaMachines(
                 options,
-                new MachineLife(options.id(), options.machines(), options, this, labels),
+                new MachineLife(options.id(), options.machines(), () -> forget(options), labels),
                 node,
                 labels));
   }
 
-  synchronized void forget(GroupOptions options) {
+  private synchronized void forget(GroupOptions options) {
     ReplicaMachines ended = replicas.remove(options);
     if (ended != null) {
       ended.end();

@@ -26,7 +26,6 @@ import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * the number of pieces on their way is bounded, and an interrupted transfer continues at the same
  * byte (Rule C7).
  *
- * <p>Thread: the loop that is passed to the constructor, unless a method says otherwise.
+ * <p>Thread: the loop for slow tasks, unless a method says otherwise.
  */
 public final class CheckpointFetcher {
 
@@ -49,6 +48,9 @@ public final class CheckpointFetcher {
   /** The number of periods without a piece after which the transfer ends. Its files are kept. */
   private static final int MAX_SILENCE = 40;
 
+  /** A piece that has not arrived is asked for again after this many retry periods. */
+  private static final int RETRY_PERIODS = 4;
+
   private final CheckpointReceiver group;
   private final GroupCheckpoints checkpoints;
   private final RunLoop loop;
@@ -59,7 +61,7 @@ public final class CheckpointFetcher {
   private final PieceWindow window;
   private final FetchProgress ofNode;
   private final long periodNanos;
-  private final Function<StagedCheckpoint, VolumePlan.Fit> room;
+  private final CheckpointTransport transport;
 
   /** The checkpoint that is being received; null if there is none. */
   private @Nullable StagedCheckpoint staged;
@@ -99,34 +101,24 @@ public final class CheckpointFetcher {
   /**
    * Creates the fetcher of one group.
    *
-   * @param loop the loop for transfers
-   * @param sealing the loop that verifies and syncs a complete checkpoint
-   * @param periodNanos the time after which missing pieces are requested again
-   * @param room returns how the lacked files of a checkpoint fit on the disk
+   * @param retryNanos the retry period of the group
    */
-  CheckpointFetcher(
+  public CheckpointFetcher(
       CheckpointReceiver group,
       GroupCheckpoints checkpoints,
-      RunLoop loop,
-      Executor sealing,
-      Clock clock,
-      Network network,
-      NodeObserver observer,
-      PieceBudget budget,
-      FetchProgress ofNode,
-      long periodNanos,
-      Function<StagedCheckpoint, VolumePlan.Fit> room) {
+      CheckpointTransport transport,
+      long retryNanos) {
     this.group = group;
     this.checkpoints = checkpoints;
-    this.loop = loop;
-    this.sealing = sealing;
-    this.clock = clock;
-    this.network = network;
-    this.observer = observer;
-    this.window = new PieceWindow(budget);
-    this.ofNode = ofNode;
-    this.periodNanos = periodNanos;
-    this.room = room;
+    this.transport = transport;
+    this.loop = transport.loops.slowTasks();
+    this.sealing = transport.loops.ofCheckpoints(group.id());
+    this.clock = transport.world.clock();
+    this.network = transport.network;
+    this.observer = transport.options.observer();
+    this.window = new PieceWindow(transport.budget);
+    this.ofNode = transport.progress();
+    this.periodNanos = RETRY_PERIODS * retryNanos;
   }
 
   /** Returns the progress of the present transfer; null if there is none. Thread: any. */
@@ -263,7 +255,7 @@ public final class CheckpointFetcher {
   }
 
   private void checkRoom(StagedCheckpoint into) throws DamagedException {
-    VolumePlan.Fit fit = room.apply(into);
+    VolumePlan.Fit fit = transport.fit(into, checkpoints);
     if (fit == VolumePlan.Fit.BESIDE_STATE) {
       claim(into.lackedBytes());
       return;

@@ -15,39 +15,20 @@ import org.slf4j.LoggerFactory;
  * executed instance that the next start must not trust.
  *
  * <p>Thread: group loop, unless a method says otherwise.
+ *
+ * @param newestAtStart the newest checkpoint before the replay of the log. The loads of a start are
+ *     not reported, because thousands of groups make them at once.
  */
-public final class CheckpointLoader {
+public record CheckpointLoader(
+    GroupContext context,
+    GroupCheckpoints kept,
+    Applier applier,
+    NewMachines newMachines,
+    CheckpointPins inUse,
+    CheckpointScheduler scheduler,
+    FetchProgress progress,
+    long newestAtStart) {
   private static final Logger log = LoggerFactory.getLogger(CheckpointLoader.class);
-
-  private final GroupContext context;
-  private final GroupCheckpoints kept;
-  private final Applier applier;
-  private final NewMachines newMachines;
-  private final CheckpointPins inUse;
-  private final CheckpointScheduler scheduler;
-  private final FetchProgress progress;
-
-  /** The loads of a start are not reported, because thousands of groups make them at once. */
-  private final long newestAtStart;
-
-  /** Creates the loader of one group, before the group replays its log. */
-  public CheckpointLoader(
-      GroupContext context,
-      GroupCheckpoints kept,
-      Applier applier,
-      NewMachines newMachines,
-      CheckpointPins inUse,
-      CheckpointScheduler scheduler,
-      FetchProgress progress) {
-    this.context = context;
-    this.kept = kept;
-    this.applier = applier;
-    this.newMachines = newMachines;
-    this.inUse = inUse;
-    this.scheduler = scheduler;
-    this.progress = progress;
-    this.newestAtStart = kept.newest();
-  }
 
   /**
    * Makes the machines load a checkpoint that has replaced the executed state.

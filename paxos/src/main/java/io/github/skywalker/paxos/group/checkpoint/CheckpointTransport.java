@@ -10,17 +10,14 @@ import io.github.skywalker.storage.checkpoint.StagedCheckpoint;
 import java.io.IOException;
 import java.util.Objects;
 
-/** Makes the fetchers of checkpoints for the groups of one node. */
+/** The parts that the fetchers of checkpoints of all groups on one node share. */
 public final class CheckpointTransport {
 
-  /** A piece that has not arrived is asked for again after this many retry periods. */
-  private static final int RETRY_PERIODS = 4;
-
-  private final NodeOptions options;
-  private final World world;
-  private final Loops loops;
-  private final Network network;
-  private final PieceBudget budget;
+  final NodeOptions options;
+  final World world;
+  final Loops loops;
+  final Network network;
+  final PieceBudget budget;
   private final FetchProgress progress = new FetchProgress();
 
   public CheckpointTransport(NodeOptions options, World world, Loops loops, Network network) {
@@ -31,32 +28,12 @@ public final class CheckpointTransport {
     this.budget = new PieceBudget(options.catchUpPieceBytes(), options.maxOutgoingBytes() / 2);
   }
 
-  /**
-   * Makes the part of a group that fetches checkpoints from other nodes.
-   *
-   * @param retryNanos the retry period of the group
-   */
-  public CheckpointFetcher fetcher(
-      CheckpointReceiver group, GroupCheckpoints kept, long retryNanos) {
-    return new CheckpointFetcher(
-        group,
-        kept,
-        loops.slowTasks(),
-        loops.ofCheckpoints(kept.group()),
-        world.clock(),
-        network,
-        options.observer(),
-        budget,
-        progress,
-        retryNanos * RETRY_PERIODS,
-        staged -> fit(staged, kept));
-  }
-
   public FetchProgress progress() {
     return progress;
   }
 
-  private VolumePlan.Fit fit(StagedCheckpoint staged, GroupCheckpoints kept) {
+  /** Returns how the lacked files of a checkpoint fit on the disk. */
+  VolumePlan.Fit fit(StagedCheckpoint staged, GroupCheckpoints kept) {
     long older = Math.max(0, kept.instances().size() - 1);
     long copied = Math.min(kept.copiedBytes(), kept.newestBytes());
     try {

@@ -2,7 +2,6 @@ package io.github.skywalker.paxos.group.checkpoint;
 
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Applier;
-import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.MalformedValueException;
@@ -18,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
@@ -82,9 +80,7 @@ public final class CheckpointWithLog {
 
   /** Returns the image for {@link #fromStart}. */
   public static byte[] firstImage(Membership founding) {
-    return new GroupImage(
-            1, founding, founding, null, Ballot.ZERO, new TreeMap<>(), 0, MachineVersions.NONE)
-        .encode();
+    return GroupImage.ofFounders(1, founding, 0, MachineVersions.NONE).encode();
   }
 
   /** Returns the manifest for all values of a group up to an instance. */

@@ -29,7 +29,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /**
@@ -41,28 +40,9 @@ import java.util.function.LongConsumer;
  */
 public final class GroupWriter {
 
-  /** The log that gets the records. */
-  public interface Log {
-    /** Appends records in their order. */
+  /** Appends records to the log. */
+  public interface Appender {
     void append(List<LogRecord> records) throws IOException;
-
-    /** See {@link io.github.skywalker.storage.LogStore#newestBatch}. */
-    long newestBatch();
-
-    /** Returns the log that appends to a store which no other thread writes. */
-    static Log of(LogStore store) {
-      return new Log() {
-        @Override
-        public void append(List<LogRecord> records) throws IOException {
-          store.append(records);
-        }
-
-        @Override
-        public long newestBatch() {
-          return store.newestBatch();
-        }
-      };
-    }
   }
 
   /** Writes the groups of a new data directory. */
@@ -72,17 +52,19 @@ public final class GroupWriter {
 
   private final Disk disk;
   private final Path dataDirectory;
-  private final Log log;
+  private final LogStore log;
+  private final Appender appender;
 
   /** The records that are not appended to the log yet, and their size. */
   private final List<LogRecord> records = new ArrayList<>();
 
   private long recordBytes;
 
-  public GroupWriter(Disk disk, Path dataDirectory, Log log) {
+  public GroupWriter(Disk disk, Path dataDirectory, LogStore log, Appender appender) {
     this.disk = disk;
     this.dataDirectory = dataDirectory;
     this.log = log;
+    this.appender = appender;
   }
 
   /** Creates the log of a new data directory, writes groups, and syncs the log. */
@@ -103,7 +85,7 @@ public final class GroupWriter {
             background,
             new MemoryIndex(),
             Progress.silent())) {
-      GroupWriter writer = new GroupWriter(disk, directory, Log.of(journal));
+      GroupWriter writer = new GroupWriter(disk, directory, journal, journal::append);
       groups.writeTo(writer);
       writer.flush();
       journal.sync();
@@ -134,14 +116,14 @@ public final class GroupWriter {
     Path directory = into.begin(1, List.of(machine));
     DurableFiles.write(
         disk, GroupCheckpoints.machineDirectory(directory, machine).resolve(file), content);
-    into.seal(1, imageOf(1, founding, 0, MachineVersions.NONE));
+    into.seal(1, GroupImage.ofFounders(1, founding, 0, MachineVersions.NONE).encode());
     writeLog(SavedGroup.empty(id, founding), id, founding, 1);
   }
 
   /** Appends the records that wait. */
   public void flush() throws IOException {
     if (!records.isEmpty()) {
-      log.append(List.copyOf(records));
+      appender.append(List.copyOf(records));
     }
     records.clear();
     recordBytes = 0;
@@ -159,14 +141,10 @@ public final class GroupWriter {
       from.place().copy(from.manifest().instance(), item, disk, directory.resolve(item.name()));
       copied += item.size();
     }
-    into.seal(instance, imageOf(instance, founding, from.image().time(), from.image().versions()));
-  }
-
-  private static byte[] imageOf(
-      long instance, Membership founding, long time, MachineVersions versions) {
-    return new GroupImage(
-            instance, founding, founding, null, Ballot.ZERO, new TreeMap<>(), time, versions)
-        .encode();
+    GroupImage former = from.image();
+    into.seal(
+        instance,
+        GroupImage.ofFounders(instance, founding, former.time(), former.versions()).encode());
   }
 
   /**

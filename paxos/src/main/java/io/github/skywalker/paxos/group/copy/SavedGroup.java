@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.group.copy;
 
 import io.github.skywalker.api.Membership;
+import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MalformedValueException;
@@ -36,15 +37,10 @@ public record SavedGroup(
     @Nullable SavedCheckpoint checkpoint,
     Membership founding,
     long upTo,
-    Values values,
+    Applier.ValueReader values,
     long valueBytes) {
 
   private static final Logger log = LoggerFactory.getLogger(SavedGroup.class);
-
-  /** Reads the value of an instance from {@link #firstValue} to {@link #upTo}. */
-  public interface Values {
-    Value read(long instance) throws IOException;
-  }
 
   /**
    * A verified checkpoint with its files. The manifest has the instance of their directory, and the
@@ -143,7 +139,7 @@ public record SavedGroup(
             : empty(all.group(), image.founding());
     return begin.extended(
         instance,
-        CheckpointWithLog.valuesOf(place, all, begin.firstValue())::read,
+        CheckpointWithLog.valuesOf(place, all, begin.firstValue()),
         all.totalBytes() - base.totalBytes());
   }
 
@@ -200,7 +196,7 @@ public record SavedGroup(
   }
 
   /** Returns this group with more values after the checkpoint. */
-  public SavedGroup extended(long newUpTo, Values more, long bytes) {
+  public SavedGroup extended(long newUpTo, Applier.ValueReader more, long bytes) {
     return new SavedGroup(id, checkpoint, founding, newUpTo, more, bytes);
   }
 

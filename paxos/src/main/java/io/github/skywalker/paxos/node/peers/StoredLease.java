@@ -22,8 +22,8 @@ public record StoredLease(NodeOptions options, NodeStorage storage, Clock clock)
    * boot has run out. The longest lease that this boot can grant is stored first.
    */
   public Grants grants() throws IOException {
-    long former = storage.formerLeaseNanos();
-    storage.noteLease(Math.max(former, options.lease().toNanos()));
+    long former = storage.directory().longestLeaseNanos();
+    storage.directory().noteLease(Math.max(former, options.lease().toNanos()));
     boolean waits = storage.boot() > 1 && former > 0;
     // The holder of a lease shortens it by the drift bound, so this node's clock can be used.
     long waitUntil = waits ? clock.nanos() + former : Long.MIN_VALUE;
@@ -40,7 +40,7 @@ public record StoredLease(NodeOptions options, NodeStorage storage, Clock clock)
 
   private void shorten() {
     try {
-      storage.noteLease(options.lease().toNanos());
+      storage.directory().noteLease(options.lease().toNanos());
     } catch (IOException failed) {
       log.warn(
           "The new length of the lease cannot be stored. The longer one stays stored, so the next"

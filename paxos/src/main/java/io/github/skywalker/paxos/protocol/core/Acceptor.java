@@ -63,25 +63,16 @@ final class Acceptor {
   /** For each node, the highest ballot of its newest boot that it has released. */
   private Map<Integer, Ballot> releasedBallots = Collections.emptyMap();
 
-  Acceptor(
-      int self,
-      boolean election,
-      Ballot promised,
-      Grants grants,
-      BuiltInState state,
-      Instances instances,
-      Lease lease,
-      FastFailover failover,
-      StepOutput out) {
-    this.self = self;
-    this.election = election;
+  Acceptor(ReplicaState replica, Ballot promised, Lease lease, FastFailover failover) {
+    this.self = replica.self();
+    this.election = replica.options().election();
     this.promised = promised;
-    this.grants = grants;
-    this.state = state;
-    this.instances = instances;
+    this.grants = replica.grants();
+    this.state = replica.builtIn();
+    this.instances = replica.instances();
     this.lease = lease;
     this.failover = failover;
-    this.out = out;
+    this.out = replica.out();
   }
 
   Ballot promised() {

@@ -21,23 +21,17 @@ final class CanvassRound {
   private long refusals;
 
   /** Begins with the favour of this node. */
-  CanvassRound(
-      Ballot ballot,
-      Voters voters,
-      int self,
-      long retryNanos,
-      Instances instances,
-      StepOutput out) {
+  CanvassRound(Ballot ballot, Voters voters, ReplicaState replica) {
     this.ballot = ballot;
     this.voters = voters;
-    this.instances = instances;
-    this.out = out;
+    this.instances = replica.instances();
+    this.out = replica.out();
     this.retry =
         new RetryTimer(
-            retryNanos,
+            replica.retryNanos(),
             out,
             () -> voters.stream().filter(node -> (favours & voters.bit(node)) == 0));
-    this.favours = voters.bit(self);
+    this.favours = voters.bit(replica.self());
   }
 
   /** Asks all members. */

@@ -95,19 +95,13 @@ final class Disagreement {
   /** The last ballot that has proposed two values for one instance. */
   private Ballot reused = Ballot.ZERO;
 
-  Disagreement(
-      int self,
-      long retryNanos,
-      Grants grants,
-      BuiltInState state,
-      Instances instances,
-      StepOutput out) {
-    this.self = self;
-    this.grants = grants;
-    this.state = state;
-    this.instances = instances;
-    this.out = out;
-    this.retryNanos = retryNanos;
+  Disagreement(ReplicaState replica) {
+    this.self = replica.self();
+    this.grants = replica.grants();
+    this.state = replica.builtIn();
+    this.instances = replica.instances();
+    this.out = replica.out();
+    this.retryNanos = replica.retryNanos();
   }
 
   /** Whether a difference is open, so that the executed values may be wrong. Rule V2. */

@@ -72,18 +72,13 @@ final class ElectionTimer implements ElectionLimit.Candidate {
   private int fruitlessWaits;
 
   ElectionTimer(
-      Replica.Options options,
-      Ballot promised,
-      BuiltInState state,
-      Instances instances,
-      Learner learner,
-      ElectionLimit electionLimit) {
-    this.options = options;
+      ReplicaState replica, Ballot promised, Learner learner, ElectionLimit electionLimit) {
+    this.options = replica.options();
     this.seed = options.seed();
     this.seen = promised;
     this.round = promised.round();
-    this.state = state;
-    this.instances = instances;
+    this.state = replica.builtIn();
+    this.instances = replica.instances();
     this.learner = learner;
     this.electionLimit = electionLimit;
   }

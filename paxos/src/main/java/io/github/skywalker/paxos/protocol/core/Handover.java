@@ -34,12 +34,12 @@ final class Handover {
   private Ballot given = Ballot.ZERO;
   private long acknowledged;
 
-  Handover(int self, Instances instances, Learner learner, StepOutput out, long seed) {
-    this.self = self;
-    this.instances = instances;
+  Handover(ReplicaState replica, Learner learner) {
+    this.self = replica.self();
+    this.instances = replica.instances();
     this.learner = learner;
-    this.out = out;
-    this.seed = seed;
+    this.out = replica.out();
+    this.seed = replica.options().seed();
   }
 
   /**

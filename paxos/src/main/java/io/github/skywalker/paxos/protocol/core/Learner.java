@@ -81,23 +81,15 @@ final class Learner {
   /** The latest deadline of the reads that wait for {@link #wanted}. */
   private long wantedUntil;
 
-  Learner(
-      int self,
-      long retryNanos,
-      Grants grants,
-      BuiltInState state,
-      Instances instances,
-      Disagreement disagreement,
-      StepOutput out,
-      Execution execution) {
-    this.self = self;
-    this.grants = grants;
-    this.state = state;
-    this.instances = instances;
+  Learner(ReplicaState replica, Disagreement disagreement, Execution execution) {
+    this.self = replica.self();
+    this.grants = replica.grants();
+    this.state = replica.builtIn();
+    this.instances = replica.instances();
     this.disagreement = disagreement;
-    this.out = out;
+    this.out = replica.out();
     this.execution = execution;
-    this.retryNanos = retryNanos;
+    this.retryNanos = replica.retryNanos();
     this.comparison = new LogComparison(retryNanos, instances, disagreement, out);
   }
 

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.protocol.core;
 
+import com.google.common.primitives.Ints;
 import io.github.skywalker.paxos.protocol.core.Message.Learn;
 import java.util.Arrays;
 import java.util.Set;
@@ -88,19 +89,9 @@ final class LogComparison {
 
   /** A connection was made. */
   void connected(int peer) {
-    if (!isUncompared(peer)) {
-      uncompared = Arrays.copyOf(uncompared, uncompared.length + 1);
-      uncompared[uncompared.length - 1] = peer;
+    if (!Ints.contains(uncompared, peer)) {
+      uncompared = Ints.concat(uncompared, new int[] {peer});
     }
-  }
-
-  private boolean isUncompared(int peer) {
-    for (int each : uncompared) {
-      if (each == peer) {
-        return true;
-      }
-    }
-    return false;
   }
 
   boolean isUnasked() {
@@ -109,7 +100,7 @@ final class LogComparison {
 
   /** A leader has announced its count. Called before this node takes further values as chosen. */
   void announced(int leader, long now) {
-    if (isUncompared(leader) || isUnasked()) {
+    if (Ints.contains(uncompared, leader) || isUnasked()) {
       ask(leader, now);
     }
   }
@@ -129,7 +120,7 @@ final class LogComparison {
    */
   boolean precedesLearning(int peer, long now) {
     boolean isLast = instance != 0 && instance == instances.chosenUpTo();
-    boolean isDue = isUncompared(peer) || isUnasked() || isLast;
+    boolean isDue = Ints.contains(uncompared, peer) || isUnasked() || isLast;
     return isDue && ask(peer, now) && instance == instances.chosenUpTo();
   }
 

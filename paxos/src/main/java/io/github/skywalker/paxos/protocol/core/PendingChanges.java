@@ -72,15 +72,16 @@ final class PendingChanges {
   private final Map<Id, Message.ChangeRefused> refused = new HashMap<>();
   private Ballot ballot = Ballot.ZERO;
 
-  PendingChanges(
-      int self, long retryNanos, BuiltInState state, IntPredicate isWitness, StepOutput out) {
-    this.isWitness = isWitness;
-    this.self = self;
-    this.state = state;
-    this.out = out;
+  PendingChanges(ReplicaState replica) {
+    this.isWitness = replica.grants()::isWitness;
+    this.self = replica.self();
+    this.state = replica.builtIn();
+    this.out = replica.out();
     this.retry =
         new RetryTimer(
-            retryNanos, out, () -> own.values().stream().mapToInt(each -> each.asked.node()));
+            replica.retryNanos(),
+            out,
+            () -> own.values().stream().mapToInt(each -> each.asked.node()));
   }
 
   void change(Event.ChangeMembership asked) {

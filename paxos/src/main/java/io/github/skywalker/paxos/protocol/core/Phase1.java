@@ -34,23 +34,16 @@ final class Phase1 {
   private int extraPauses;
 
   /** Begins Phase 1, in the step in which this node's own acceptor promises the ballot. */
-  Phase1(
-      Ballot ballot,
-      Voters voters,
-      int self,
-      long retryNanos,
-      Instances instances,
-      Acceptor acceptor,
-      StepOutput out) {
+  Phase1(Ballot ballot, Voters voters, ReplicaState replica, Acceptor acceptor) {
     this.ballot = ballot;
-    this.first = instances.chosenUpTo() + 1;
+    this.first = replica.instances().chosenUpTo() + 1;
     this.voters = voters;
-    this.self = self;
-    this.instances = instances;
+    this.self = replica.self();
+    this.instances = replica.instances();
     this.acceptor = acceptor;
-    this.out = out;
+    this.out = replica.out();
     this.reported = new ReportedValues(ballot, first, voters);
-    this.retry = new RetryTimer(retryNanos, out, this::silent);
+    this.retry = new RetryTimer(replica.retryNanos(), out, this::silent);
     this.ownSerial = out.awaitDurable();
   }
 

@@ -113,7 +113,7 @@ final class Phase2 {
     this.window = new Window(first, voters, phase1.self());
     this.retry =
         new RetryTimer(
-            replica.options().retryNanos(), out, () -> voters.stream().filter(this::lacksVote));
+            replica.options().retryNanos(), out, () -> voters.stream().filter(window::lacksVoteOf));
     this.pace = new Pace(requests.distance(), windowInstances);
     this.learners = requests.learners();
     this.ownFirst = phase1.reported().top() + 1;
@@ -296,9 +296,8 @@ final class Phase2 {
 
   /** Sends the members the count, unless an Accept of this step or a later one carries it. */
   void announce() {
-    if (window.counted() > announcedUpTo && !acceptSent && !entryQueues.hasMore()) {
-      announcedUpTo = window.counted();
-      out.sendAll(voters, new Message.Chosen(ballot, announcedUpTo));
+    if (!acceptSent && !entryQueues.hasMore()) {
+      announceLast();
     }
     acceptSent = false;
   }
@@ -353,7 +352,7 @@ final class Phase2 {
     pace.due(now);
     if (retry.due(now)) {
       for (int node : voters.nodes()) {
-        if (lacksVote(node) && retry.mayRepeat(node)) {
+        if (window.lacksVoteOf(node) && retry.mayRepeat(node)) {
           resend(node, RESENT_BYTES << (retry.doublings() - 1));
         }
       }
@@ -404,9 +403,5 @@ final class Phase2 {
         out.send(node, new Accept(ballot, open.instance, open.value, window.counted(), 0));
       }
     }
-  }
-
-  private boolean lacksVote(int node) {
-    return window.lacksVoteOf(node);
   }
 }

@@ -68,7 +68,7 @@ final class Proposer {
     this.time = replica.time();
     this.out = replica.out();
     this.leaseMonitor = new LeaseMonitor(options.leaseNanos(), options.retryNanos(), lease, out);
-    this.handover = new Handover(self, instances, learner, out, options.seed());
+    this.handover = new Handover(replica, learner);
     this.isWitness = learner.isWitness(self);
     this.voters = lease.voters();
   }
@@ -216,8 +216,7 @@ final class Proposer {
       return; // The group waits for others to finish.
     }
     become(Phase.CANVASSING);
-    CanvassRound begun =
-        new CanvassRound(ballot, voters, self, options.retryNanos(), instances, out);
+    CanvassRound begun = new CanvassRound(ballot, voters, replica);
     canvass = begun;
     if (begun.isWon()) {
       prepare(now);
@@ -296,7 +295,7 @@ final class Proposer {
     canvass = null;
     lease.begin(ballot, voters);
     lease.delay(failover.waitNanos(now), now);
-    Phase1 begun = new Phase1(ballot, voters, self, options.retryNanos(), instances, acceptor, out);
+    Phase1 begun = new Phase1(ballot, voters, replica, acceptor);
     phase1 = begun;
     begun.open(now);
   }

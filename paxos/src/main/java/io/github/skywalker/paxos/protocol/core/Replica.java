@@ -156,33 +156,31 @@ public final class Replica {
     this.options = options;
     int self = options.self();
 
-    long retry = options.retryNanos();
     this.state = new BuiltInState(founding);
     this.instances =
         new Instances(0, TAIL_WINDOWS * options.windowInstances(), options.tailShare());
     this.out = new StepOutput(self, labels);
-    this.disagreement = new Disagreement(self, retry, grants, state, instances, out);
+    this.time = new GroupTime(self, clocks, state);
+    ReplicaState shared = new ReplicaState(options, state, instances, time, grants, shortages, out);
+    this.disagreement = new Disagreement(shared);
 
     this.lease = new Lease(self, options.fastFailover(), grants, new Voters(founding));
     this.failover = new FastFailover(options, promised, grants, state);
-    this.acceptor =
-        new Acceptor(
-            self, options.election(), promised, grants, state, instances, lease, failover, out);
-    this.learner = new Learner(self, retry, grants, state, instances, disagreement, out, execution);
+    this.acceptor = new Acceptor(shared, promised, lease, failover);
+    this.learner = new Learner(shared, disagreement, execution);
     this.directVotes = new DirectVotes(self, state, learner, out);
-    this.releases = new BallotReleases(retry, state, grants, out);
-    this.time = new GroupTime(self, clocks, state);
-    this.electionTimer =
-        new ElectionTimer(options, promised, state, instances, learner, electionLimit);
-    ReplicaState shared = new ReplicaState(options, state, instances, time, shortages, out);
+    this.releases = new BallotReleases(options.retryNanos(), state, grants, out);
+
+    this.electionTimer = new ElectionTimer(shared, promised, learner, electionLimit);
+
     Election election = new Election(electionTimer, lease, failover, releases);
-    this.requests = new Requests(shared, acceptor, grants);
+    this.requests = new Requests(shared, acceptor);
     this.proposer = new Proposer(shared, acceptor, learner, election, requests);
     this.executor = new ValueExecutor(shared, proposer, requests);
     this.dispatcher =
         new MessageDispatcher(
             shared, disagreement, acceptor, learner, directVotes, proposer, election, requests);
-    this.invariants = new StepInvariants(self, state, instances, acceptor, proposer);
+    this.invariants = new StepInvariants(shared, acceptor, proposer);
   }
 
   /* Before the first step. */

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.protocol.core;
 
 import io.github.skywalker.machine.BuiltInState;
+import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.heartbeats.Shortages;
 
 /**
@@ -15,5 +16,14 @@ record ReplicaState(
     BuiltInState builtIn,
     Instances instances,
     GroupTime time,
+    Grants grants,
     Shortages shortages,
-    StepOutput out) {}
+    StepOutput out) {
+  int self() {
+    return options.self();
+  }
+
+  long retryNanos() {
+    return options.retryNanos();
+  }
+}

@@ -1,9 +1,8 @@
 package io.github.skywalker.paxos.protocol.core;
 
+import com.google.common.primitives.Ints;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
-import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +15,6 @@ final class Requests {
 
   private final ReplicaState state;
   private final Acceptor acceptor;
-  private final Grants grants;
   private final OwnEntries ownEntries;
   private final EntryForwarder forwarder;
   private final EntryQueues entryQueues;
@@ -38,11 +36,11 @@ final class Requests {
   /** The nodes that were connected without being members, for {@link Reads#connected}. */
   private int[] strangers = NOBODY;
 
-  Requests(ReplicaState state, Acceptor acceptor, Grants grants) {
+  Requests(ReplicaState state, Acceptor acceptor) {
     Replica.Options options = state.options();
     this.state = state;
     this.acceptor = acceptor;
-    this.grants = grants;
+
     this.ownEntries = new OwnEntries(options.self(), options.originBoot(), state.out());
     this.forwarder = new EntryForwarder(options.retryNanos(), ownEntries, state.out());
     this.entryQueues =
@@ -116,14 +114,7 @@ final class Requests {
   /** Returns the membership changes, and creates that part if necessary. */
   PendingChanges changes() {
     if (changes == null) {
-      Replica.Options options = state.options();
-      changes =
-          new PendingChanges(
-              options.self(),
-              options.retryNanos(),
-              state.builtIn(),
-              grants::isWitness,
-              state.out());
+      changes = new PendingChanges(state);
       changes.begin(ballot);
     }
     return changes;
@@ -178,10 +169,8 @@ final class Requests {
   void connected(int node) {
     if (reads != null) {
       reads.connected(node);
-    } else if (!state.builtIn().membership().contains(node)
-        && Arrays.stream(strangers).noneMatch(each -> each == node)) {
-      strangers = Arrays.copyOf(strangers, strangers.length + 1);
-      strangers[strangers.length - 1] = node;
+    } else if (!state.builtIn().membership().contains(node) && !Ints.contains(strangers, node)) {
+      strangers = Ints.concat(strangers, new int[] {node});
     }
   }
 

@@ -23,11 +23,10 @@ final class StepInvariants {
   private long epoch;
   private long time;
 
-  StepInvariants(
-      int self, BuiltInState state, Instances instances, Acceptor acceptor, Proposer proposer) {
-    this.self = self;
-    this.state = state;
-    this.instances = instances;
+  StepInvariants(ReplicaState replica, Acceptor acceptor, Proposer proposer) {
+    this.self = replica.self();
+    this.state = replica.builtIn();
+    this.instances = replica.instances();
     this.acceptor = acceptor;
     this.proposer = proposer;
     this.promised = acceptor.promised();

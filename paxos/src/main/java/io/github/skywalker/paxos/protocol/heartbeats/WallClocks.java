@@ -4,8 +4,10 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Timestamp;
 import io.github.skywalker.util.NodeIds;
 import java.util.Arrays;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The time of day on this node and, as far as heartbeats have told it, on the other nodes. {@code
@@ -146,31 +148,14 @@ public final class WallClocks {
    * Returns how far another clock is ahead of this node's; never more than the reading proves, and
    * {@link Long#MAX_VALUE} if there is no recent reading.
    */
-  private long ahead(Reading reading, long ownMillis, long now) {
-    long age = now - reading.atNanos;
-    if (age > MAX_AGE_NANOS) {
+  private long ahead(@Nullable Reading reading, long ownMillis, long now) {
+    if (reading == null || now - reading.atNanos > MAX_AGE_NANOS) {
       return Long.MAX_VALUE;
     }
+    long age = now - reading.atNanos;
     long difference = reading.millis + age / NANOS_PER_MILLI - ownMillis;
     long proved = Math.max(0, Math.abs(difference) - reading.errorMillis);
     return difference < 0 ? -proved : proved;
-  }
-
-  /**
-   * Returns how far the clocks of the voters are ahead of this node's, in ascending order. A clock
-   * without a recent reading comes last, as {@link Long#MAX_VALUE}.
-   */
-  private long[] ahead(int self, int[] voters, long ownMillis, long now) {
-    long[] ahead = new long[voters.length];
-    for (int i = 0; i < voters.length; i++) {
-      Reading reading = voters[i] == self ? null : others.get(NodeIds.boxed(voters[i]));
-      ahead[i] = voters[i] == self ? 0 : Long.MAX_VALUE;
-      if (reading != null) {
-        ahead[i] = ahead(reading, ownMillis, now);
-      }
-    }
-    Arrays.sort(ahead);
-    return ahead;
   }
 
   /** Returns whether this node's clock agrees with those of a majority of the voters. */
@@ -178,8 +163,7 @@ public final class WallClocks {
     int count = 0;
     for (int i = 0; i < voters.length && count <= voters.length / 2; i++) {
       Reading reading = voters[i] == self ? null : others.get(NodeIds.boxed(voters[i]));
-      boolean isNear =
-          reading != null && Math.abs(ahead(reading, ownMillis, now)) <= MAX_DIFFERENCE_MILLIS;
+      boolean isNear = Math.abs(ahead(reading, ownMillis, now)) <= MAX_DIFFERENCE_MILLIS;
       count += voters[i] == self || isNear ? 1 : 0;
     }
     return count > voters.length / 2;
@@ -190,12 +174,12 @@ public final class WallClocks {
    * them is known.
    */
   public long earliest(int self, int[] voters, long ownMillis, long now) {
-    long[] ahead = ahead(self, voters, ownMillis, now);
-    int known = 0;
-    while (known < ahead.length && ahead[known] != Long.MAX_VALUE) {
-      known++;
-    }
-    return known > voters.length / 2 ? ownMillis + ahead[0] : 0;
+    LongSummaryStatistics known =
+        Arrays.stream(voters)
+            .mapToLong(node -> node == self ? 0 : ahead(others.get(node), ownMillis, now))
+            .filter(ahead -> ahead != Long.MAX_VALUE)
+            .summaryStatistics();
+    return known.getCount() > voters.length / 2 ? ownMillis + known.getMin() : 0;
   }
 
   /**

@@ -34,7 +34,8 @@ class DisagreementTest {
   private final Grants grants = Plain.grants(1, 1, Long.MIN_VALUE);
   private final Instances instances = new Instances(0, 2, () -> Long.MAX_VALUE);
   private final Disagreement disagreement =
-      new Disagreement(1, RETRY, grants, new BuiltInState(members(5)), instances, out);
+      new Disagreement(
+          FirstNode.state(RETRY, new BuiltInState(members(5)), instances, grants, out));
   private long now = 1_000;
 
   DisagreementTest() {

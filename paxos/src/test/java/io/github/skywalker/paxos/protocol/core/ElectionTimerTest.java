@@ -42,29 +42,16 @@ class ElectionTimerTest {
           @Override
           public void founded() {}
         };
-    ElectionTimer timer =
-        new ElectionTimer(
+    ReplicaState replica =
+        FirstNode.state(
             Plain.options(
                 1, 1, true, 8, 1_000, RETRY, LONGEST_DELAY, 10_000, () -> Long.MAX_VALUE, 3),
-            Ballot.ZERO,
             state,
             instances,
-            new Learner(
-                1,
-                RETRY,
-                Plain.grants(1, 1, Long.MIN_VALUE),
-                state,
-                instances,
-                new Disagreement(
-                    1,
-                    RETRY,
-                    Plain.grants(1, 1, Long.MIN_VALUE),
-                    state,
-                    instances,
-                    new StepOutput(1, Labels.NONE)),
-                new StepOutput(1, Labels.NONE),
-                nothing),
-            electionLimit);
+            Plain.grants(1, 1, Long.MIN_VALUE),
+            new StepOutput(1, Labels.NONE));
+    Learner learner = new Learner(replica, new Disagreement(replica), nothing);
+    ElectionTimer timer = new ElectionTimer(replica, Ballot.ZERO, learner, electionLimit);
     timer.onTurn(() -> woken.add(timer));
     return timer;
   }

@@ -38,16 +38,11 @@ class LearnerTest {
   private long now = 1_000;
 
   private Learner learner() {
-    disagreement =
-        new Disagreement(1, RETRY, Plain.grants(1, 1, Long.MIN_VALUE), state, instances, out);
+    ReplicaState replica = FirstNode.state(RETRY, state, instances, grants, out);
+    disagreement = new Disagreement(replica);
     return new Learner(
-        1,
-        RETRY,
-        grants,
-        state,
-        instances,
+        replica,
         disagreement,
-        out,
         new Learner.Execution() {
           @Override
           public void execute(long instance, Value value) {

@@ -10,6 +10,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.core.Message.ChangeRefused;
 import io.github.skywalker.util.Labels;
 import java.util.List;
@@ -25,7 +26,13 @@ class PendingChangesTest {
 
   private final StepOutput out = new StepOutput(1, Labels.NONE);
   private final PendingChanges changes =
-      new PendingChanges(1, RETRY, new BuiltInState(members(3)), node -> false, out);
+      new PendingChanges(
+          FirstNode.state(
+              RETRY,
+              new BuiltInState(members(3)),
+              new Instances(0, 2, () -> 0),
+              Plain.grants(1, 1, Long.MIN_VALUE),
+              out));
 
   /** A change that every node refuses, since no member is known to have caught up. */
   private static Value change(int node) {

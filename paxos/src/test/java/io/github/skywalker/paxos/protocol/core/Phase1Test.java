@@ -32,27 +32,19 @@ class Phase1Test {
   private final Instances instances = new Instances(0, TAIL, () -> Long.MAX_VALUE);
   private final Grants grants = Plain.grants(1, 1, Long.MIN_VALUE);
   private final Lease lease = new Lease(1, false, grants, voters(3));
+  private final ReplicaState replica = FirstNode.state(RETRY, state, instances, grants, out);
   private final Acceptor acceptor =
       new Acceptor(
-          1,
-          true,
+          replica,
           Ballot.ZERO,
-          grants,
-          state,
-          instances,
           lease,
-          new FastFailover(
-              Plain.options(1, 1, true, 4, 1000, 100, 0, 1000, () -> 0, 1),
-              Ballot.ZERO,
-              grants,
-              state),
-          out);
+          new FastFailover(replica.options(), Ballot.ZERO, grants, state));
   private Phase1 phase1;
 
   @BeforeEach
   void theBallotIsOpen() {
     assertTrue(acceptor.prepareOwn(BALLOT, 1_000));
-    phase1 = new Phase1(BALLOT, voters(3), 1, RETRY, instances, acceptor, out);
+    phase1 = new Phase1(BALLOT, voters(3), replica, acceptor);
     phase1.open(1_000);
   }
 

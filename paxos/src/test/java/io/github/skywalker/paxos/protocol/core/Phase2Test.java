@@ -48,37 +48,17 @@ class Phase2Test {
   private final Instances instances = new Instances(0, 100, () -> share);
   private final Grants grants = Plain.grants(1, 1, Long.MIN_VALUE);
   private final Lease lease = new Lease(1, false, grants, voters(3));
+  private final ReplicaState replica = FirstNode.state(options, state, instances, grants, out);
   private final Acceptor acceptor =
       new Acceptor(
-          1,
-          true,
-          Ballot.ZERO,
-          grants,
-          state,
-          instances,
-          lease,
-          new FastFailover(options, Ballot.ZERO, grants, state),
-          out);
-  private final ReplicaState replica =
-      new ReplicaState(
-          options,
-          state,
-          instances,
-          new GroupTime(1, Plain.wallClocks(), state),
-          Plain.shortages(),
-          out);
-  private final Requests requests = new Requests(replica, acceptor, grants);
+          replica, Ballot.ZERO, lease, new FastFailover(options, Ballot.ZERO, grants, state));
+  private final Requests requests = new Requests(replica, acceptor);
   private final OwnEntries ownEntries = requests.ownEntries();
   private final PendingChanges changes = requests.changes();
   private final Learner learner =
       new Learner(
-          1,
-          RETRY,
-          grants,
-          state,
-          instances,
-          new Disagreement(1, RETRY, Plain.grants(1, 1, Long.MIN_VALUE), state, instances, out),
-          out,
+          replica,
+          new Disagreement(replica),
           new Learner.Execution() {
             @Override
             public void execute(long instance, Value value) {
@@ -94,7 +74,7 @@ class Phase2Test {
   /** Begins Phase 2 after a Phase 1 with these reports. */
   private Phase2 lead(Value masterEntry, Report... reports) {
     assertTrue(acceptor.prepareOwn(BALLOT, NOW));
-    Phase1 phase1 = new Phase1(BALLOT, voters(3), 1, RETRY, instances, acceptor, out);
+    Phase1 phase1 = new Phase1(BALLOT, voters(3), replica, acceptor);
     phase1.promised(2, new Promise(BALLOT, 1, 1, 0, List.of(reports), GrantStamp.NONE, 0));
     phase1.promised(3, new Promise(BALLOT, 1, 1, 0, List.of(), GrantStamp.NONE, 0));
     assertTrue(phase1.isComplete());
