@@ -129,6 +129,11 @@ public record GroupImage(
 
   private static void write(DataOutputStream out, Membership membership) throws IOException {
     out.writeLong(membership.version());
+    writeMembers(out, membership);
+  }
+
+  /** Writes a membership without its version. The state records of the log use this too. */
+  public static void writeMembers(DataOutputStream out, Membership membership) throws IOException {
     out.writeInt(membership.members().size());
     for (Member member : membership.members()) {
       write(out, member);
@@ -162,8 +167,8 @@ public record GroupImage(
               ? MachineVersions.decode(ByteBuffer.wrap(in.readNBytes(in.readInt())))
               : MachineVersions.NONE;
       long instance = in.readLong();
-      Membership founding = readMembership(in);
-      Membership membership = readMembership(in);
+      Membership founding = readMembers(in, in.readLong());
+      Membership membership = readMembers(in, in.readLong());
       Master master = null;
       Ballot masterBallot = Ballot.ZERO;
       if (in.readBoolean()) {
@@ -196,8 +201,8 @@ public record GroupImage(
     }
   }
 
-  private static Membership readMembership(DataInputStream in) throws IOException {
-    long version = in.readLong();
+  /** Reads the output of {@link #writeMembers}. */
+  public static Membership readMembers(DataInputStream in, long version) throws IOException {
     int count = in.readInt();
     if (count < 0 || count > Membership.MAX_MEMBERS) {
       throw new IllegalArgumentException("a membership of " + count + " members");

@@ -25,7 +25,7 @@ public final class OfflineExecution {
       throws IOException {
     this.machines =
         new CommandPipeline(
-            group, () -> all, new StoredResults(), new FeedState(null), () -> 0, () -> false);
+            group, () -> all, new StoredResults(), new FeedState(() -> null), () -> 0, () -> false);
     this.state = state;
     try {
       CheckpointSource source =

@@ -287,14 +287,7 @@ final class RequestTable {
    * the requests in their file.
    */
   Copy copy(byte[] sessions) {
-    return new Copy(
-        outputs,
-        forgottenUpTo,
-        rows.copy(),
-        forgottenAheadUpTo,
-        ahead.copy(),
-        callers.copy(),
-        sessions);
+    return new Copy(this, sessions);
   }
 
   /**
@@ -311,20 +304,13 @@ final class RequestTable {
     private final byte[] sessions;
     private boolean isClosed;
 
-    private Copy(
-        RequestOutputs outputs,
-        long forgottenUpTo,
-        RequestRows rows,
-        long forgottenAheadUpTo,
-        RequestRows ahead,
-        CallerIds.Copy callers,
-        byte[] sessions) {
-      this.callers = callers;
-      this.outputs = outputs;
-      this.forgottenUpTo = forgottenUpTo;
-      this.rows = rows;
-      this.forgottenAheadUpTo = forgottenAheadUpTo;
-      this.ahead = ahead;
+    private Copy(RequestTable table, byte[] sessions) {
+      this.outputs = table.outputs;
+      this.forgottenUpTo = table.forgottenUpTo;
+      this.rows = table.rows.copy();
+      this.forgottenAheadUpTo = table.forgottenAheadUpTo;
+      this.ahead = table.ahead.copy();
+      this.callers = table.callers.copy();
       this.sessions = sessions;
     }
 

@@ -1,10 +1,9 @@
 package io.github.skywalker.machine;
 
-import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
+import io.github.skywalker.util.Checksum;
 import java.util.Arrays;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,9 +123,7 @@ public final class Value {
 
   /** Returns the CRC32C of the encoded value. */
   public int checksum() {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, bytes.length);
-    return (int) crc.getValue();
+    return Checksum.of(bytes);
   }
 
   /** Returns the {@link Timestamp}; 0 if the value has none. Rule T1. */
@@ -214,17 +211,13 @@ public final class Value {
     StringBuilder text = new StringBuilder();
     for (MembershipChange step : steps) {
       if (step instanceof MembershipChange.Add add) {
-        text.append('+').append(id(add.member()));
+        text.append('+').append(add.member().nodeId());
       } else if (step instanceof MembershipChange.Remove remove) {
         text.append('-').append(remove.nodeId());
       } else if (step instanceof MembershipChange.Replace replace) {
-        text.append('-').append(replace.nodeId()).append('+').append(id(replace.by()));
+        text.append('-').append(replace.nodeId()).append('+').append(replace.by().nodeId());
       }
     }
     return text.toString();
-  }
-
-  private static int id(Member member) {
-    return member.nodeId();
   }
 }

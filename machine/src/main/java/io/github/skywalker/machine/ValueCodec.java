@@ -12,8 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes values. A value is a format version, a {@linkplain Value.Kind#code() kind},
@@ -71,8 +69,7 @@ final class ValueCodec {
     if (value[0] == FORMAT_WITH_MARKS) {
       Marks unused = getMarks(in);
     }
-    return new Value(
-        Objects.requireNonNull(kindOf(value[1])), value, value[0] == FORMAT ? 0 : get(in), null);
+    return new Value(kindOf(value[1]), value, value[0] == FORMAT ? 0 : get(in), null);
   }
 
   /** Reads the marks of a valid value. */
@@ -228,7 +225,7 @@ final class ValueCodec {
         put(out, replace.by());
       }
     }
-    return new Value(Value.Kind.CHANGE, writtenPart(buffer, out), 0, change);
+    return new Value(Value.Kind.CHANGE, Arrays.copyOf(buffer, out.position()), 0, change);
   }
 
   private static String hostOf(MembershipChange step) {
@@ -249,7 +246,7 @@ final class ValueCodec {
     out.putVarint(mastership.ballot().round());
     out.putVarint(mastership.ballot().node());
     out.putVarint(mastership.ballot().boot());
-    return new Value(Value.Kind.MASTER, writtenPart(buffer, out), 0, mastership);
+    return new Value(Value.Kind.MASTER, Arrays.copyOf(buffer, out.position()), 0, mastership);
   }
 
   static Value decode(byte[] bytes) throws MalformedValueException {
@@ -263,7 +260,7 @@ final class ValueCodec {
                 + ", but this version reads only formats up to "
                 + FORMAT_WITH_MARKS);
       }
-      Value value = decode(kind(in.get()), format != FORMAT, bytes, in);
+      Value value = decode(kindOf(in.get()), format != FORMAT, bytes, in);
       if (in.hasRemaining()) {
         throw new MalformedValueException(
             "value is followed by " + in.remaining() + " extra bytes");
@@ -277,21 +274,13 @@ final class ValueCodec {
     }
   }
 
-  private static Value.Kind kind(byte code) throws MalformedValueException {
-    Value.Kind kind = kindOf(code);
-    if (kind == null) {
-      throw new MalformedValueException("value has the unknown kind " + code);
-    }
-    return kind;
-  }
-
-  private static Value.@Nullable Kind kindOf(byte code) {
+  private static Value.Kind kindOf(byte code) {
     for (Value.Kind kind : KINDS) {
       if (kind.code() == code) {
         return kind;
       }
     }
-    return null;
+    throw new IllegalArgumentException("the unknown kind " + code);
   }
 
   private static Value decode(Value.Kind kind, boolean hasTime, byte[] bytes, ByteReader in)
@@ -437,9 +426,5 @@ final class ValueCodec {
       throw new IllegalArgumentException("a number of more than 31 bits");
     }
     return (int) number;
-  }
-
-  private static byte[] writtenPart(byte[] buffer, ByteWriter out) {
-    return out.position() == buffer.length ? buffer : Arrays.copyOf(buffer, out.position());
   }
 }

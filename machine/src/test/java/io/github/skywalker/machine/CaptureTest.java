@@ -31,7 +31,7 @@ class CaptureTest {
             1,
             List.of(machine(1, first), machine(2, second), machine(3, null)),
             null,
-            new FeedState(null).capture(),
+            new FeedState(() -> null).capture(),
             id -> {});
 
     assertSame(first, assertThrows(AssertionError.class, capture::close));
@@ -52,7 +52,7 @@ class CaptureTest {
         failure,
         assertThrows(
             IOException.class,
-            () -> Capture.of(1, machines, null, new FeedState(null).capture(), id -> {})));
+            () -> Capture.of(1, machines, null, new FeedState(() -> null).capture(), id -> {})));
     assertArrayEquals(new Throwable[] {atClosing}, failure.getSuppressed());
     assertEquals(List.of(1, 2), closed);
   }

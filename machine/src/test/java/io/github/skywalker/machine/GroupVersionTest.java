@@ -62,7 +62,7 @@ final class GroupVersionTest {
           0,
           () -> List.of(machine),
           new StoredResults(),
-          new FeedState(null),
+          new FeedState(() -> null),
           Clock.SYSTEM,
           () -> false);
 

@@ -43,7 +43,7 @@ final class MachineFeedTest {
           0,
           () -> List.of(slow),
           new StoredResults(),
-          new FeedState(null),
+          new FeedState(() -> null),
           () -> nanos,
           () -> false);
 

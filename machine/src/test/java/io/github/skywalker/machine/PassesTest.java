@@ -92,14 +92,14 @@ final class PassesTest {
 
     Run(String node, StateMachine machine) throws IOException {
       Path own = Files.createDirectories(directory.resolve(node));
-      feed =
-          new FeedState(
-              new FeedFiles(
-                  new FeedDirectory(GroupCheckpoints.open(new FileDisk(), own, 1)),
-                  new BlockCache(),
-                  damage -> {
-                    throw new AssertionError(damage);
-                  }));
+      FeedFiles files =
+          new FeedFiles(
+              new FeedDirectory(GroupCheckpoints.open(new FileDisk(), own, 1)),
+              new BlockCache(),
+              damage -> {
+                throw new AssertionError(damage);
+              });
+      feed = new FeedState(() -> files);
       machines =
           new CommandPipeline(
               1, () -> List.of(machine), new StoredResults(), feed, () -> 0, () -> false);

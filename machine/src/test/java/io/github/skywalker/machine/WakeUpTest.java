@@ -108,7 +108,7 @@ final class WakeUpTest {
               0,
               () -> List.of(job),
               new StoredResults(),
-              new FeedState(null),
+              new FeedState(() -> null),
               Clock.SYSTEM,
               () -> false);
       machines.restore(restored, NOW + restored * 1_000, new Used(Set.of()), true);
@@ -125,7 +125,7 @@ final class WakeUpTest {
             0,
             () -> List.of(job),
             new StoredResults(),
-            new FeedState(null),
+            new FeedState(() -> null),
             Clock.SYSTEM,
             () -> false);
     machines.restore(10, NOW + 10_000, new Used(Set.of(1001)), true);
@@ -142,7 +142,7 @@ final class WakeUpTest {
             0,
             () -> List.of(job),
             new StoredResults(),
-            new FeedState(null),
+            new FeedState(() -> null),
             Clock.SYSTEM,
             () -> stopped[0]);
     run(machines, 190, Set.of(190L));
@@ -173,7 +173,7 @@ final class WakeUpTest {
             new StoredResults(),
             SpillStore.onHeap(),
             new UnappliedBudget(Long.MAX_VALUE),
-            new FeedState(null),
+            new FeedState(() -> null),
             Runnable::run,
             Clock.SYSTEM,
             instance -> null,
@@ -221,7 +221,7 @@ final class WakeUpTest {
             0,
             () -> List.of(machine),
             new StoredResults(),
-            new FeedState(null),
+            new FeedState(() -> null),
             Clock.SYSTEM,
             () -> false);
     Exception failed =

@@ -207,7 +207,7 @@ public final class PaxosNode implements Node {
         options.self(),
         Version.CURRENT,
         options.dataDirectory());
-    this.resources = new NodeResources(options, world, probe);
+    this.resources = NodeResources.open(options, world, probe);
     OpenGroups open = new OpenGroups(resources.changes());
     NodePeers connected = null;
     try {

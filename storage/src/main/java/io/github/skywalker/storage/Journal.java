@@ -13,7 +13,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -679,8 +678,7 @@ public final class Journal implements LogStore {
   }
 
   private HighWaterMark.@Nullable LastSegment lastSegment() {
-    Segment last = tail;
-    return last == null ? null : new HighWaterMark.LastSegment(last.base(), index.openGroups());
+    return tail == null ? null : new HighWaterMark.LastSegment(tail.base(), index.openGroups());
   }
 
   private void markEnd() throws IOException {
@@ -694,14 +692,8 @@ public final class Journal implements LogStore {
   /** Closes everything. Adds each error to an existing exception. */
   private void closeFiles(Exception errors) {
     closed = true;
-    List<Closeable> all = new ArrayList<>();
-    all.add(files::close);
-    all.add(index.segmentPositions::close);
-    HighWaterMark written = mark;
-    if (written != null) {
-      all.add(written::close);
-    }
-    for (Closeable each : all) {
+    Closeable ofMark = mark == null ? () -> {} : mark::close;
+    for (Closeable each : List.<Closeable>of(files::close, index.segmentPositions::close, ofMark)) {
       try {
         each.close();
       } catch (IOException e) {

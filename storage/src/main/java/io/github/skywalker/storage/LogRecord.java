@@ -18,7 +18,6 @@ package io.github.skywalker.storage;
  *     which may be in the cache of another processor.
  * @param checksum the checksum on disk, before it is combined with the base of a segment
  */
-@SuppressWarnings("ArrayRecordComponent")
 public record LogRecord(
     int group, Kind kind, long instance, byte[] head, byte[] body, long bytes, int checksum) {
 

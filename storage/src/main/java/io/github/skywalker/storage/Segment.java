@@ -41,9 +41,18 @@ final class Segment {
    */
   long neededBytes = -1;
 
-  private volatile PositionList @Nullable [] positions;
-  private volatile int[] entryChecksums = new int[0];
-  private volatile boolean indexed;
+  /**
+   * The positions for each group, in the order of {@link #groups}; null if only the index has them.
+   */
+  volatile PositionList @Nullable [] positions;
+
+  /**
+   * The checksum of each group's entry in the index, in the order of {@link #groups}. They are set
+   * before the positions are released.
+   */
+  volatile int[] entryChecksums = new int[0];
+
+  volatile boolean indexed;
   private volatile boolean retired;
 
   Segment(SegmentFile file, long base) {
@@ -105,38 +114,6 @@ final class Segment {
 
   boolean mayHold(int at, long instance) {
     return instance >= first[at] && instance <= last[at];
-  }
-
-  /**
-   * Returns the positions for each group, in the order of {@link #groups}; null if only the index
-   * has them.
-   */
-  PositionList @Nullable [] positions() {
-    return positions;
-  }
-
-  void setPositions(PositionList @Nullable [] positions) {
-    this.positions = positions;
-  }
-
-  /**
-   * Returns the checksum of each group's entry in the index, in the order of {@link #groups}. They
-   * are set before the positions are released.
-   */
-  int[] entryChecksums() {
-    return entryChecksums;
-  }
-
-  void setEntryChecksums(int[] entryChecksums) {
-    this.entryChecksums = entryChecksums;
-  }
-
-  boolean indexed() {
-    return indexed;
-  }
-
-  void setIndexed(boolean indexed) {
-    this.indexed = indexed;
   }
 
   /**

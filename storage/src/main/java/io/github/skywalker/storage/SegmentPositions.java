@@ -58,8 +58,8 @@ final class SegmentPositions {
 
   /** Writes the positions of a sealed segment to the index, unless the index has them. */
   void writeToIndex(Segment segment) {
-    PositionList[] positions = segment.positions();
-    if (failed || positions == null || segment.indexed() || segment.retired()) {
+    PositionList[] positions = segment.positions;
+    if (failed || positions == null || segment.indexed || segment.retired()) {
       return;
     }
     try {
@@ -75,8 +75,8 @@ final class SegmentPositions {
         }
         index.put(segment.base(), entries, summary);
       }
-      segment.setEntryChecksums(checksums);
-      segment.setIndexed(true);
+      segment.entryChecksums = checksums;
+      segment.indexed = true;
     } catch (IOException e) {
       fail(e);
     }
@@ -85,8 +85,8 @@ final class SegmentPositions {
   /** Releases the positions of all but the newest segments from memory, if the index has them. */
   void releaseOld(Segment[] sealed) {
     for (int i = 0; i < sealed.length - SEGMENTS_IN_MEMORY; i++) {
-      if (sealed[i].indexed() && !failed) {
-        sealed[i].setPositions(null);
+      if (sealed[i].indexed && !failed) {
+        sealed[i].positions = null;
       }
     }
   }
@@ -127,7 +127,7 @@ final class SegmentPositions {
    * @return null if the segment was retired in the meantime
    */
   @Nullable PositionList positions(Segment segment, int at) throws IOException {
-    PositionList[] inMemory = segment.positions();
+    PositionList[] inMemory = segment.positions;
     if (inMemory != null) {
       return inMemory[at];
     }
@@ -156,8 +156,8 @@ final class SegmentPositions {
     if (rebuilt == null) {
       return null;
     }
-    segment.setPositions(rebuilt);
-    segment.setIndexed(false);
+    segment.positions = rebuilt;
+    segment.indexed = false;
     forget(segment);
     writeToIndex(segment);
     return rebuilt[at];
@@ -192,7 +192,7 @@ final class SegmentPositions {
       }
       ByteBuffer entry = ByteBuffer.wrap(bytes);
       int end = bytes.length - Integer.BYTES;
-      int expected = segment.entryChecksums()[at];
+      int expected = segment.entryChecksums[at];
       if (entry.getInt(end) != expected || entryCrc(segment, group, bytes, end) != expected) {
         return null;
       }

@@ -224,7 +224,7 @@ class MutatedFilesTest {
     segment.seal(9, 10_000, new int[] {7}, new PositionList[] {list});
     Page page = new Page();
     new SegmentPositions(page, 11).writeToIndex(segment);
-    segment.setPositions(null);
+    segment.positions = null;
     segment.retire(); // Lost positions are not read from the journal again.
     byte[] written = page.bytes;
     int end = list.count() - 1;

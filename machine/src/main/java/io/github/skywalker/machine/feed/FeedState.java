@@ -88,18 +88,9 @@ public final class FeedState {
   private volatile Runnable onEvents = () -> {};
   private volatile Runnable onMessages = () -> {};
 
-  /** Creates an empty state that counts towards no limit of a node. */
-  public FeedState(@Nullable FeedFiles files) {
-    this(() -> files);
-  }
-
-  private FeedState(Host host) {
-    this.host = host;
-  }
-
   /** Creates an empty state. */
-  public static FeedState on(Host host) {
-    return new FeedState(host);
+  public FeedState(Host host) {
+    this.host = host;
   }
 
   /** Returns tables that may be changed. */

@@ -28,7 +28,7 @@ final class BacklogBudgetTest {
   /** Adds a group that tries to send messages in one value. Returns the size of their commands. */
   private long send(String target, int count, int bytes) throws IOException {
     FeedState group =
-        FeedState.on(
+        new FeedState(
             new FeedState.Host() {
               @Override
               public FeedFiles newFiles() {

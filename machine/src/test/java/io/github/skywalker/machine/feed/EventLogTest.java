@@ -51,11 +51,12 @@ class EventLogTest {
   }
 
   private FeedState open(int group) throws IOException {
-    return new FeedState(
+    FeedFiles files =
         new FeedFiles(
             new FeedDirectory(GroupCheckpoints.open(disk, directory, group)),
             cache,
-            damage -> damaged.add(damage.file())));
+            damage -> damaged.add(damage.file()));
+    return new FeedState(() -> files);
   }
 
   private void emit(int count) throws IOException {

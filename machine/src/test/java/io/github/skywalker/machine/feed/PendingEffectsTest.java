@@ -54,7 +54,7 @@ final class PendingEffectsTest {
     messages = store("messages");
     FeedDirectory events = new FeedDirectory(GroupCheckpoints.open(disk, directory, 1));
     feed =
-        FeedState.on(
+        new FeedState(
             new SpillingHost(
                 new FeedFiles(events, new BlockCache(), damage -> {}), results, messages));
   }

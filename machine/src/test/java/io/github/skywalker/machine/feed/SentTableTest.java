@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class SentTableTest {
   private static final byte[] LARGE = new byte[Effects.MAX_MESSAGE_BYTES];
 
-  private final FeedState feed = new FeedState(null);
+  private final FeedState feed = new FeedState(() -> null);
 
   private static int fill(Effects effects, String target) {
     int sent = 0;

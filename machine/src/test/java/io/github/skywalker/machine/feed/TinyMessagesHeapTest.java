@@ -64,7 +64,7 @@ final class TinyMessagesHeapTest {
       for (int group = 0; group < GROUPS; group++) {
         FeedDirectory events = new FeedDirectory(GroupCheckpoints.open(disk, directory, group));
         FeedFiles files = new FeedFiles(events, new BlockCache(), damage -> {});
-        FeedState feed = FeedState.on(new SpillingHost(files, store, store));
+        FeedState feed = new FeedState(new SpillingHost(files, store, store));
         Effects effects = feed.begin(FullTargets.NONE);
         for (int i = 0; i < MESSAGES; i++) {
           effects.send("target" + i % 20, new byte[8]);

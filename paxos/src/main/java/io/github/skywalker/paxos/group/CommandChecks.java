@@ -19,17 +19,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: any.
  */
-final class CommandChecks {
+record CommandChecks(Map<Integer, CommandCheck> byMachine) {
 
   private static final Logger log = LoggerFactory.getLogger(CommandChecks.class);
 
   private static final CommandChecks NONE = new CommandChecks(Map.of());
-
-  private final Map<Integer, CommandCheck> byMachine;
-
-  private CommandChecks(Map<Integer, CommandCheck> byMachine) {
-    this.byMachine = byMachine;
-  }
 
   static CommandChecks of(List<StateMachine> machines) {
     Map<Integer, CommandCheck> found = new HashMap<>();

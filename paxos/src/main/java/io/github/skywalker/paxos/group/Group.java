@@ -138,7 +138,7 @@ public final class Group {
             resources.storedResults(),
             services.limits().results(),
             services.limits().unapplied(),
-            FeedState.on(new FeedHost(id, services, kept, life)),
+            new FeedState(new FeedHost(id, services, kept, life)),
             lane,
             context.clock(),
             wiring,

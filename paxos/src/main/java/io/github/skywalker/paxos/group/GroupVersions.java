@@ -10,7 +10,6 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.MachineVersions;
-import io.github.skywalker.machine.SupportedVersions;
 import io.github.skywalker.machine.VersionRaise;
 import io.github.skywalker.paxos.group.checkpoint.NewMachines;
 import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
@@ -83,7 +82,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     this.peers = services.peers().facts();
     this.newMachines = newMachines;
     this.openedBy = context.clock().nanos() + 2 * services.resources().options().lease().toNanos();
-    this.supported = SupportedVersions.of(options.machines());
+    this.supported = MachineVersions.supportedBy(options.machines());
     Map<Integer, Integer> since = new TreeMap<>();
     for (StateMachine machine : options.machines()) {
       machine.feedOptions().ifPresent(feed -> since.put(machine.machineId(), feed.sinceVersion()));

@@ -20,27 +20,31 @@ import org.slf4j.LoggerFactory;
  * neither peers nor groups.
  *
  * <p>Thread: any.
+ *
+ * @param observer counts the events of the node, and passes them to the observer of the user
+ * @param written the totals of the log writer, and its failure
+ * @param machineShare the connection to the database engines on the volume of the data directory
+ * @param storedResults the results that the sessions of all groups keep
  */
-public final class NodeResources {
+public record NodeResources(
+    NodeOptions options,
+    NodeLabels labels,
+    World world,
+    Loops loops,
+    ChangedGroups changes,
+    CountingObserver observer,
+    LogObserver written,
+    BoundAddress address,
+    NodeStorage storage,
+    StaticFounding founding,
+    LogWriter writer,
+    MachineShare machineShare,
+    StoredResults storedResults,
+    BlockCache eventBlocks,
+    OpenMachines machines,
+    CheckpointTrials trials) {
 
   private static final Logger log = LoggerFactory.getLogger(NodeResources.class);
-
-  private final NodeOptions options;
-  private final NodeLabels labels;
-  private final World world;
-  private final Loops loops;
-  private final ChangedGroups changes;
-  private final CountingObserver observer;
-  private final LogObserver written;
-  private final BoundAddress address;
-  private final NodeStorage storage;
-  private final StaticFounding founding;
-  private final LogWriter writer;
-  private final MachineShare machineShare;
-  private final StoredResults storedResults;
-  private final BlockCache eventBlocks = new BlockCache();
-  private final OpenMachines machines;
-  private final CheckpointTrials trials;
 
   /**
    * Starts the threads, binds the address, and opens the data directory.
@@ -48,125 +52,56 @@ public final class NodeResources {
    * @throws IOException if the address or the data directory cannot be used; nothing stays open
    *     then
    */
-  public NodeResources(NodeOptions options, World world, ChangedGroups.Observer ofWork)
+  public static NodeResources open(NodeOptions options, World world, ChangedGroups.Observer ofWork)
       throws IOException {
-    this.changes = new ChangedGroups(ofWork, world.clock()::nanos);
-    this.options = options;
-    this.labels = new NodeLabels(options.self());
-    this.machines = new OpenMachines(options, labels);
-    this.trials = new CheckpointTrials(world.clock(), world::heap);
-    this.world = world;
-    this.loops = new Loops(world, options);
-    this.observer = new CountingObserver(options.observer());
-    this.written = new LogObserver(loops, observer);
-    BoundAddress bound = null;
+    NodeLabels labels = new NodeLabels(options.self());
+    CheckpointTrials trials = new CheckpointTrials(world.clock(), world::heap);
+    Loops loops = new Loops(world, options);
+    CountingObserver observer = new CountingObserver(options.observer());
+    LogObserver written = new LogObserver(loops, observer);
+    BoundAddress address = null;
+    NodeStorage storage = null;
     try {
       OlderCluster.requireStopped(options, world);
-      bound = world.bind(loops.ofNetwork(), options); // Binds before any file is written.
-      this.storage =
-          NodeStorage.open(options, world, loops.background(), loops.slowTasks(), labels);
+      address = world.bind(loops.ofNetwork(), options); // Binds before any file is written.
+      storage = NodeStorage.open(options, world, loops.background(), loops.slowTasks(), labels);
+      boolean isInMemory = options.storage() == NodeOptions.Storage.MEMORY;
+      int batchBytes = Math.min(LogWriter.DEFAULT_MAX_BATCH_BYTES, options.segmentBytes() / 4);
+      return new NodeResources(
+          options,
+          labels,
+          world,
+          loops,
+          new ChangedGroups(ofWork, world.clock()::nanos),
+          observer,
+          written,
+          address,
+          storage,
+          new StaticFounding(options, storage.log().groups().isEmpty()),
+          new LogWriter(storage.log(), loops.ofLog(), world.clock(), written, batchBytes),
+          isInMemory ? new MachineShare() : world.machineShare(options.dataDirectory()),
+          new StoredResults(storage.requestIds(), storage.recentOutputs()),
+          new BlockCache(),
+          new OpenMachines(options, labels),
+          trials);
     } catch (IOException | RuntimeException | Error failed) {
-      if (bound != null) {
-        bound.close();
+      if (address != null) {
+        address.close();
       }
       loops.close();
+      if (storage != null) {
+        close(storage);
+      }
       throw failed;
     }
-    this.address = bound;
-    this.founding = new StaticFounding(options, storage.log().groups().isEmpty());
-    this.machineShare = shareOfVolume();
-    this.storedResults = new StoredResults(storage.requestIds(), storage.recentOutputs());
-    int batchBytes = Math.min(LogWriter.DEFAULT_MAX_BATCH_BYTES, options.segmentBytes() / 4);
-    this.writer = new LogWriter(storage.log(), loops.ofLog(), clock(), written, batchBytes);
-  }
-
-  private MachineShare shareOfVolume() throws IOException {
-    try {
-      return options.storage() == NodeOptions.Storage.MEMORY
-          ? new MachineShare()
-          : world.machineShare(options.dataDirectory());
-    } catch (IOException failed) {
-      address.close();
-      loops.close();
-      closeStorage();
-      throw failed;
-    }
-  }
-
-  /** The connection to the database engines on the volume of the data directory. */
-  public MachineShare machineShare() {
-    return machineShare;
-  }
-
-  public NodeOptions options() {
-    return options;
   }
 
   public int nodeId() {
     return options.self().nodeId();
   }
 
-  public NodeLabels labels() {
-    return labels;
-  }
-
-  public World world() {
-    return world;
-  }
-
   public Clock clock() {
     return world.clock();
-  }
-
-  public ChangedGroups changes() {
-    return changes;
-  }
-
-  public Loops loops() {
-    return loops;
-  }
-
-  /** Counts the events of the node, and passes them to the observer of the user. */
-  public CountingObserver observer() {
-    return observer;
-  }
-
-  public BoundAddress address() {
-    return address;
-  }
-
-  public NodeStorage storage() {
-    return storage;
-  }
-
-  public StaticFounding founding() {
-    return founding;
-  }
-
-  public LogWriter writer() {
-    return writer;
-  }
-
-  /** The results that the sessions of all groups keep. */
-  public StoredResults storedResults() {
-    return storedResults;
-  }
-
-  public BlockCache eventBlocks() {
-    return eventBlocks;
-  }
-
-  public OpenMachines machines() {
-    return machines;
-  }
-
-  public CheckpointTrials trials() {
-    return trials;
-  }
-
-  /** The totals of the log writer, and its failure. */
-  public LogObserver written() {
-    return written;
   }
 
   /** Makes the context of a group. */
@@ -200,6 +135,10 @@ public final class NodeResources {
 
   /** Unlocks the data directory. No thread of the node may use it any more. */
   public void closeStorage() {
+    close(storage);
+  }
+
+  private static void close(NodeStorage storage) {
     try {
       storage.close();
     } catch (IOException failed) {

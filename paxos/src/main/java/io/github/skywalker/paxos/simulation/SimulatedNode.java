@@ -18,16 +18,13 @@ import io.github.skywalker.paxos.runtime.NodeStorage;
 import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
 import io.github.skywalker.storage.LogRecord;
-import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.storage.index.MemoryIndex;
 import io.github.skywalker.storage.index.SegmentIndex;
-import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -38,30 +35,55 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimulatedNode {
 
-  /** The simulated surroundings; see {@link World}. */
-  public interface Surroundings {
-    Clock clock();
-
-    RunLoop loop(String name);
-
-    Disk disk();
-
-    /**
-     * The size of a log segment. It is smaller than users may choose, so that many segments are
-     * used.
-     */
-    int segmentBytes();
-
-    /** The bound of the log while the checkpoints are small; empty for the default. Rule C20. */
-    OptionalLong leastLogBound();
-
+  /** The world of a simulated node, in which each kind of loop is a plain loop of the simulator. */
+  public interface Surroundings extends World {
     Network network(
         Member self, byte[] dataId, int boot, Admission admission, Network.Receiver receiver)
         throws IOException;
 
-    byte[] freshDataId();
+    @Override
+    default RunLoop onDemandLoop(String name) {
+      return loop(name);
+    }
 
-    long seed();
+    @Override
+    default Executor subscribers() {
+      return loop("subscribers");
+    }
+
+    /** The simulator has one thread, so a future cannot complete while that thread waits. */
+    @Override
+    default boolean await(CompletableFuture<?> future, long nanos) {
+      if (!future.isDone()) {
+        throw new IllegalStateException("A call of a simulated node must not block");
+      }
+      return true;
+    }
+
+    @Override
+    default RunLoop networkLoop(String name, Duration polling) {
+      return loop(name);
+    }
+
+    /** Returns a fixed budget that is small enough for simulated nodes to use it up. */
+    @Override
+    default long lagBytes() {
+      return 1_000;
+    }
+
+    @Override
+    default SegmentIndex index(Path directory, long reserveBytes) {
+      return new MemoryIndex();
+    }
+
+    @Override
+    default BoundAddress bind(RunLoop loop, NodeOptions options) {
+      SimulatedAddress address =
+          new SimulatedAddress(
+              (dataId, boot, admission, receiver) ->
+                  network(options.self(), dataId, boot, admission, receiver));
+      return FlowControl.over(address, loop, clock(), options);
+    }
   }
 
   /**
@@ -71,19 +93,8 @@ public final class SimulatedNode {
    */
   public record Waiting(int proposals, long proposalBytes, int reads, long heldBytes) {}
 
-  /** The bytes in one {@link SpillStore}. */
-  public record Spill(long heapBytes, long fileBytes) {
-    private Spill(SpillStore store) {
-      this(store.heapBytes(), store.fileBytes());
-    }
-
-    public long bytes() {
-      return heapBytes + fileBytes;
-    }
-  }
-
   /** The results that wait for their receivers, and the commands of unanswered messages. */
-  public record Held(Spill results, Spill messages) {}
+  public record Held(SpillStore results, SpillStore messages) {}
 
   private final NodeAccess.Parts node;
 
@@ -95,7 +106,7 @@ public final class SimulatedNode {
   public static SimulatedNode start(NodeOptions options, Surroundings under, Probe probe)
       throws IOException {
     Reflection.initialize(PaxosNode.class);
-    return new SimulatedNode(NodeAccess.starter().start(options, world(under), probe));
+    return new SimulatedNode(NodeAccess.starter().start(options, under, probe));
   }
 
   /** Returns the interface for users. */
@@ -117,10 +128,10 @@ public final class SimulatedNode {
         open.applier().queue().heldBytes());
   }
 
-  /** Returns the bytes that all groups hold. */
+  /** Returns the stores of the bytes that all groups hold. */
   public Held held() {
     NodeStorage storage = node.resources().storage();
-    return new Held(new Spill(storage.results()), new Spill(storage.messages()));
+    return new Held(storage.results(), storage.messages());
   }
 
   /** Returns the value in the log at an instance; null if there is none. */
@@ -150,88 +161,5 @@ public final class SimulatedNode {
     if (outputs != null) {
       outputs.close();
     }
-  }
-
-  private static World world(Surroundings under) {
-    return new World() {
-      @Override
-      public Clock clock() {
-        return under.clock();
-      }
-
-      @Override
-      public RunLoop loop(String name) {
-        return under.loop(name);
-      }
-
-      @Override
-      public RunLoop onDemandLoop(String name) {
-        return under.loop(name);
-      }
-
-      @Override
-      public Executor subscribers() {
-        return under.loop("subscribers");
-      }
-
-      /** The simulator has one thread, so a future cannot complete while that thread waits. */
-      @Override
-      public boolean await(CompletableFuture<?> future, long nanos) {
-        if (!future.isDone()) {
-          throw new IllegalStateException("A call of a simulated node must not block");
-        }
-        return true;
-      }
-
-      @Override
-      public RunLoop networkLoop(String name, Duration polling) {
-        return under.loop(name);
-      }
-
-      @Override
-      public Disk disk() {
-        return under.disk();
-      }
-
-      @Override
-      public int segmentBytes(NodeOptions options) {
-        return under.segmentBytes();
-      }
-
-      @Override
-      public long leastLogBound(NodeOptions options) {
-        return under.leastLogBound().orElse(World.super.leastLogBound(options));
-      }
-
-      /** Returns a fixed budget that is small enough for simulated nodes to use it up. */
-      @Override
-      public long lagBytes() {
-        return 1_000;
-      }
-
-      @Override
-      public SegmentIndex index(Path directory, long reserveBytes) {
-        return new MemoryIndex();
-      }
-
-      @Override
-      public BoundAddress bind(RunLoop loop, NodeOptions options) {
-        SimulatedAddress address =
-            new SimulatedAddress(
-                (dataId, boot, admission, receiver) ->
-                    under.network(options.self(), dataId, boot, admission, receiver));
-        return FlowControl.over(address, loop, clock(), options);
-      }
-
-      @Override
-      public byte[] freshDataId() {
-        return under.freshDataId();
-      }
-
-      @Override
-      public long seed() {
-        return under.seed();
-      }
-    };
   }
 }

@@ -84,7 +84,7 @@ class GroupReadsTest {
           new StoredResults(),
           SpillStore.onHeap(),
           new UnappliedBudget(Long.MAX_VALUE),
-          new FeedState(null),
+          new FeedState(() -> null),
           machineTasks::add,
           () -> now,
           null,

@@ -293,10 +293,6 @@ public final class CheckpointSender {
   }
 
   private void send(int node, Envelope.Builder message) {
-    network.send(node, Network.Lane.BULK, message.setGroup(group()).build());
-  }
-
-  private int group() {
-    return checkpoints.group();
+    network.send(node, Network.Lane.BULK, message.setGroup(checkpoints.group()).build());
   }
 }

@@ -27,8 +27,11 @@ import java.util.zip.CRC32C;
  *
  * <p>The file holds the length and the bytes of each value. The state in the manifest is one byte
  * that no {@link GroupImage} begins with, and then the image before the first value.
+ *
+ * @param positions the position of each value in the file, and the size of the file
  */
-public final class CheckpointWithLog {
+public record CheckpointWithLog(
+    CheckpointManifest manifest, long first, long[] positions, Applier.ValueReader log) {
   public static final String FILE = "values";
 
   /** The time for which a node keeps a log that a backup will read later. */
@@ -38,22 +41,6 @@ public final class CheckpointWithLog {
 
   /** There is no checkpoint. The image only holds the founding membership. */
   private static final byte FROM_START = 101;
-
-  private final CheckpointManifest manifest;
-  private final long first;
-
-  /** The position of each value in the file, and the size of the file. */
-  private final long[] positions;
-
-  private final Applier.ValueReader log;
-
-  private CheckpointWithLog(
-      CheckpointManifest manifest, long first, long[] positions, Applier.ValueReader log) {
-    this.manifest = manifest;
-    this.first = first;
-    this.positions = positions;
-    this.log = log;
-  }
 
   /**
    * Reads the values once, for their size and checksum.
@@ -112,10 +99,6 @@ public final class CheckpointWithLog {
         .putInt(bytes.length)
         .put(bytes)
         .array();
-  }
-
-  CheckpointManifest manifest() {
-    return manifest;
   }
 
   /** The instance of the checkpoint that has the other files. */

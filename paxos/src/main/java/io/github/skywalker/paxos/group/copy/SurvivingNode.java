@@ -162,10 +162,8 @@ public final class SurvivingNode implements Closeable {
 
   @Override
   public void close() throws IOException {
-    try {
+    try (node) {
       checkpoints.close();
-    } finally {
-      node.close();
     }
   }
 }

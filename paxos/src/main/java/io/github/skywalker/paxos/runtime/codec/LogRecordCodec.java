@@ -1,9 +1,9 @@
 package io.github.skywalker.paxos.runtime.codec;
 
-import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
+import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.protocol.core.Write;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * the votes in lost batches. The ballot in a value record is always the promised one, because a
  * vote raises the promise to its ballot.
  */
-public final class LogRecordCodec {
+public record LogRecordCodec(int group, BuiltInState state) {
 
   /** The founding membership of a group whose members are not known yet. */
   public static final Membership NO_FOUNDERS = new Membership(0, new TreeSet<>());
@@ -66,14 +66,6 @@ public final class LogRecordCodec {
   public record Stamp(Ballot promised, long votedUpTo, long madeAfter) {}
 
   private static final Stamp NO_STAMP = new Stamp(Ballot.ZERO, UNKNOWN, 0);
-
-  private final int group;
-  private final BuiltInState state;
-
-  public LogRecordCodec(int group, BuiltInState state) {
-    this.group = group;
-    this.state = state;
-  }
 
   /**
    * Encodes the writes of one step, in their order.
@@ -131,12 +123,7 @@ public final class LogRecordCodec {
   private static byte[] write(Membership founding) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(bytes)) {
-      out.writeInt(founding.members().size());
-      for (Member member : founding.members()) {
-        out.writeInt(member.nodeId());
-        out.writeUTF(member.host());
-        out.writeInt(member.port());
-      }
+      GroupImage.writeMembers(out, founding);
     } catch (IOException impossible) {
       throw new AssertionError("Writing to memory failed", impossible);
     }
@@ -186,7 +173,8 @@ public final class LogRecordCodec {
     ByteBuffer head = checked(record);
     try {
       boolean dropped = head.get() != 0;
-      return new State(dropped, head.getLong(), readStamp(head), readFounding(record.body()));
+      DataInputStream body = new DataInputStream(new ByteArrayInputStream(record.body()));
+      return new State(dropped, head.getLong(), readStamp(head), GroupImage.readMembers(body, 0));
     } catch (BufferUnderflowException | IllegalArgumentException malformed) {
       throw unreadable(record, malformed);
     }
@@ -240,16 +228,5 @@ public final class LogRecordCodec {
     return in.get(0) == FORMAT_WITHOUT_STAMP
         ? new Stamp(promised, UNKNOWN, 0)
         : new Stamp(promised, in.getLong(), in.getLong());
-  }
-
-  private static Membership readFounding(byte[] body) throws IOException {
-    TreeSet<Member> members = new TreeSet<>();
-    try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(body))) {
-      int count = in.readInt();
-      for (int i = 0; i < count; i++) {
-        members.add(new Member(in.readInt(), in.readUTF(), in.readInt()));
-      }
-    }
-    return new Membership(0, members);
   }
 }

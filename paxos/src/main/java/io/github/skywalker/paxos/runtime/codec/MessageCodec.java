@@ -11,9 +11,36 @@ import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.protocol.core.Message;
 import io.github.skywalker.paxos.protocol.heartbeats.GrantStamp;
+import io.github.skywalker.proto.Accept;
+import io.github.skywalker.proto.Accepted;
+import io.github.skywalker.proto.Behind;
+import io.github.skywalker.proto.Canvass;
+import io.github.skywalker.proto.Change;
+import io.github.skywalker.proto.ChangeRefused;
+import io.github.skywalker.proto.Chosen;
+import io.github.skywalker.proto.Confirm;
+import io.github.skywalker.proto.Confirmed;
 import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.Favour;
+import io.github.skywalker.proto.Forward;
 import io.github.skywalker.proto.Founding;
+import io.github.skywalker.proto.Leads;
+import io.github.skywalker.proto.Learn;
+import io.github.skywalker.proto.Learned;
+import io.github.skywalker.proto.Leased;
+import io.github.skywalker.proto.Prepare;
+import io.github.skywalker.proto.Promise;
+import io.github.skywalker.proto.Read;
+import io.github.skywalker.proto.ReadAt;
 import io.github.skywalker.proto.Refusal;
+import io.github.skywalker.proto.Reject;
+import io.github.skywalker.proto.Release;
+import io.github.skywalker.proto.Released;
+import io.github.skywalker.proto.Report;
+import io.github.skywalker.proto.Stamp;
+import io.github.skywalker.proto.Succeed;
+import io.github.skywalker.proto.Untaught;
+import io.github.skywalker.proto.Voted;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,11 +81,8 @@ public final class MessageCodec {
         .build();
   }
 
-  static io.github.skywalker.proto.Stamp write(GrantStamp stamp) {
-    return io.github.skywalker.proto.Stamp.newBuilder()
-        .setBoot(stamp.boot())
-        .setNumber(stamp.number())
-        .build();
+  static Stamp write(GrantStamp stamp) {
+    return Stamp.newBuilder().setBoot(stamp.boot()).setNumber(stamp.number()).build();
   }
 
   private static ByteString write(Value value) {
@@ -86,15 +110,13 @@ public final class MessageCodec {
     @Override
     public void canvass(int from, Message.Canvass message) {
       envelope.setCanvass(
-          io.github.skywalker.proto.Canvass.newBuilder()
-              .setBallot(write(message.ballot()))
-              .setFirst(message.first()));
+          Canvass.newBuilder().setBallot(write(message.ballot())).setFirst(message.first()));
     }
 
     @Override
     public void favour(int from, Message.Favour message) {
       envelope.setFavour(
-          io.github.skywalker.proto.Favour.newBuilder()
+          Favour.newBuilder()
               .setBallot(write(message.ballot()))
               .setChosenUpTo(message.chosenUpTo()));
     }
@@ -102,7 +124,7 @@ public final class MessageCodec {
     @Override
     public void prepare(int from, Message.Prepare message) {
       envelope.setPrepare(
-          io.github.skywalker.proto.Prepare.newBuilder()
+          Prepare.newBuilder()
               .setBallot(write(message.ballot()))
               .setFirst(message.first())
               .setFrom(message.from()));
@@ -111,7 +133,7 @@ public final class MessageCodec {
     @Override
     public void promise(int from, Message.Promise message) {
       var out =
-          io.github.skywalker.proto.Promise.newBuilder()
+          Promise.newBuilder()
               .setBallot(write(message.ballot()))
               .setFirst(message.first())
               .setFrom(message.from())
@@ -120,9 +142,7 @@ public final class MessageCodec {
               .setStamp(write(message.stamp()));
       for (Message.Report report : message.reports()) {
         var each =
-            io.github.skywalker.proto.Report.newBuilder()
-                .setInstance(report.instance())
-                .setValue(write(report.value()));
+            Report.newBuilder().setInstance(report.instance()).setValue(write(report.value()));
         if (report.accepted() != null) {
           each.setAccepted(write(report.accepted()));
         }
@@ -134,7 +154,7 @@ public final class MessageCodec {
     @Override
     public void reject(int from, Message.Reject message) {
       envelope.setReject(
-          io.github.skywalker.proto.Reject.newBuilder()
+          Reject.newBuilder()
               .setBallot(write(message.ballot()))
               .setPromised(write(message.promised())));
     }
@@ -142,15 +162,13 @@ public final class MessageCodec {
     @Override
     public void leased(int from, Message.Leased message) {
       envelope.setLeased(
-          io.github.skywalker.proto.Leased.newBuilder()
-              .setBallot(write(message.ballot()))
-              .setLeftNanos(message.leftNanos()));
+          Leased.newBuilder().setBallot(write(message.ballot())).setLeftNanos(message.leftNanos()));
     }
 
     @Override
     public void behind(int from, Message.Behind message) {
       envelope.setBehind(
-          io.github.skywalker.proto.Behind.newBuilder()
+          Behind.newBuilder()
               .setBallot(write(message.ballot()))
               .setChosenUpTo(message.chosenUpTo()));
     }
@@ -158,7 +176,7 @@ public final class MessageCodec {
     @Override
     public void untaught(int from, Message.Untaught message) {
       envelope.setUntaught(
-          io.github.skywalker.proto.Untaught.newBuilder()
+          Untaught.newBuilder()
               .setBallot(write(message.ballot()))
               .setChosenUpTo(message.chosenUpTo()));
     }
@@ -166,7 +184,7 @@ public final class MessageCodec {
     @Override
     public void accept(int from, Message.Accept message) {
       envelope.setAccept(
-          io.github.skywalker.proto.Accept.newBuilder()
+          Accept.newBuilder()
               .setBallot(write(message.ballot()))
               .setInstance(message.instance())
               .setValue(write(message.value()))
@@ -177,7 +195,7 @@ public final class MessageCodec {
     @Override
     public void accepted(int from, Message.Accepted message) {
       envelope.setAccepted(
-          io.github.skywalker.proto.Accepted.newBuilder()
+          Accepted.newBuilder()
               .setBallot(write(message.ballot()))
               .setInstance(message.instance())
               .setStamp(write(message.stamp())));
@@ -186,28 +204,24 @@ public final class MessageCodec {
     @Override
     public void chosen(int from, Message.Chosen message) {
       envelope.setChosen(
-          io.github.skywalker.proto.Chosen.newBuilder()
-              .setBallot(write(message.ballot()))
-              .setUpTo(message.upTo()));
+          Chosen.newBuilder().setBallot(write(message.ballot())).setUpTo(message.upTo()));
     }
 
     @Override
     public void voted(int from, Message.Voted message) {
       envelope.setVoted(
-          io.github.skywalker.proto.Voted.newBuilder()
-              .setBallot(write(message.ballot()))
-              .setUpTo(message.upTo()));
+          Voted.newBuilder().setBallot(write(message.ballot())).setUpTo(message.upTo()));
     }
 
     @Override
     public void learn(int from, Message.Learn message) {
-      envelope.setLearn(io.github.skywalker.proto.Learn.newBuilder().setFrom(message.from()));
+      envelope.setLearn(Learn.newBuilder().setFrom(message.from()));
     }
 
     @Override
     public void learned(int from, Message.Learned message) {
       var out =
-          io.github.skywalker.proto.Learned.newBuilder()
+          Learned.newBuilder()
               .setFirst(message.first())
               .setChosenUpTo(message.chosenUpTo())
               .setOutvotes(message.outvotes());
@@ -220,15 +234,13 @@ public final class MessageCodec {
 
     @Override
     public void forward(int from, Message.Forward message) {
-      envelope.setForward(
-          io.github.skywalker.proto.Forward.newBuilder()
-              .setEntries(write(Value.batch(message.entries()))));
+      envelope.setForward(Forward.newBuilder().setEntries(write(Value.batch(message.entries()))));
     }
 
     @Override
     public void change(int from, Message.Change message) {
       envelope.setChange(
-          io.github.skywalker.proto.Change.newBuilder()
+          Change.newBuilder()
               .setBallot(write(message.ballot()))
               .setId(message.id())
               .setValue(write(message.value()))
@@ -240,7 +252,7 @@ public final class MessageCodec {
       Refusal refusal =
           message.status() == Status.CONFLICT ? Refusal.CONFLICT : Refusal.NOT_CAUGHT_UP;
       envelope.setChangeRefused(
-          io.github.skywalker.proto.ChangeRefused.newBuilder()
+          ChangeRefused.newBuilder()
               .setBallot(write(message.ballot()))
               .setId(message.id())
               .setRefusal(refusal)
@@ -250,15 +262,13 @@ public final class MessageCodec {
     @Override
     public void confirm(int from, Message.Confirm message) {
       envelope.setConfirm(
-          io.github.skywalker.proto.Confirm.newBuilder()
-              .setBallot(write(message.ballot()))
-              .setTicket(message.ticket()));
+          Confirm.newBuilder().setBallot(write(message.ballot())).setTicket(message.ticket()));
     }
 
     @Override
     public void confirmed(int from, Message.Confirmed message) {
       envelope.setConfirmed(
-          io.github.skywalker.proto.Confirmed.newBuilder()
+          Confirmed.newBuilder()
               .setBallot(write(message.ballot()))
               .setTicket(message.ticket())
               .setStamp(write(message.stamp())));
@@ -266,28 +276,23 @@ public final class MessageCodec {
 
     @Override
     public void release(int from, Message.Release message) {
-      envelope.setRelease(
-          io.github.skywalker.proto.Release.newBuilder().setBallot(write(message.ballot())));
+      envelope.setRelease(Release.newBuilder().setBallot(write(message.ballot())));
     }
 
     @Override
     public void released(int from, Message.Released message) {
-      envelope.setReleased(
-          io.github.skywalker.proto.Released.newBuilder().setBallot(write(message.ballot())));
+      envelope.setReleased(Released.newBuilder().setBallot(write(message.ballot())));
     }
 
     @Override
     public void read(int from, Message.Read message) {
-      envelope.setRead(
-          io.github.skywalker.proto.Read.newBuilder()
-              .setId(message.id())
-              .setMajority(message.majority()));
+      envelope.setRead(Read.newBuilder().setId(message.id()).setMajority(message.majority()));
     }
 
     @Override
     public void leads(int from, Message.Leads message) {
       envelope.setLeads(
-          io.github.skywalker.proto.Leads.newBuilder()
+          Leads.newBuilder()
               .setBallot(write(message.ballot()))
               .setId(message.id())
               .setIndex(message.index()));
@@ -295,16 +300,12 @@ public final class MessageCodec {
 
     @Override
     public void readAt(int from, Message.ReadAt message) {
-      envelope.setReadAt(
-          io.github.skywalker.proto.ReadAt.newBuilder()
-              .setId(message.id())
-              .setIndex(message.index()));
+      envelope.setReadAt(ReadAt.newBuilder().setId(message.id()).setIndex(message.index()));
     }
 
     @Override
     public void succeed(int from, Message.Succeed message) {
-      envelope.setSucceed(
-          io.github.skywalker.proto.Succeed.newBuilder().setBallot(write(message.ballot())));
+      envelope.setSucceed(Succeed.newBuilder().setBallot(write(message.ballot())));
     }
   }
 
@@ -419,7 +420,7 @@ public final class MessageCodec {
     return Ballot.shared(in.getEpoch(), in.getRound(), in.getNode(), in.getBoot());
   }
 
-  static GrantStamp read(io.github.skywalker.proto.Stamp in) {
+  static GrantStamp read(Stamp in) {
     return new GrantStamp(in.getBoot(), in.getNumber());
   }
 
@@ -431,9 +432,9 @@ public final class MessageCodec {
     return read(in).entries();
   }
 
-  private static Message read(io.github.skywalker.proto.Promise in) throws MalformedValueException {
+  private static Message read(Promise in) throws MalformedValueException {
     List<Message.Report> reports = new ArrayList<>(in.getReportsCount());
-    for (io.github.skywalker.proto.Report report : in.getReportsList()) {
+    for (Report report : in.getReportsList()) {
       reports.add(
           new Message.Report(
               report.getInstance(),
@@ -450,7 +451,7 @@ public final class MessageCodec {
         in.getWaitNanos());
   }
 
-  private static Message read(io.github.skywalker.proto.Learned in) throws MalformedValueException {
+  private static Message read(Learned in) throws MalformedValueException {
     List<Value> values = new ArrayList<>(in.getValuesCount());
     for (ByteString value : in.getValuesList()) {
       values.add(read(value));
@@ -471,7 +472,7 @@ public final class MessageCodec {
     return Membership.founding(members);
   }
 
-  private static @Nullable Message read(io.github.skywalker.proto.ChangeRefused in) {
+  private static @Nullable Message read(ChangeRefused in) {
     return switch (in.getRefusal()) {
       case CONFLICT -> refused(in, Status.CONFLICT);
       case NOT_CAUGHT_UP -> refused(in, Status.NOT_CAUGHT_UP);
@@ -479,7 +480,7 @@ public final class MessageCodec {
     };
   }
 
-  private static Message refused(io.github.skywalker.proto.ChangeRefused in, Status status) {
+  private static Message refused(ChangeRefused in, Status status) {
     return new Message.ChangeRefused(read(in.getBallot()), in.getId(), status, in.getDetail());
   }
 }

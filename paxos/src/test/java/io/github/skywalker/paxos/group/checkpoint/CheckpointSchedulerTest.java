@@ -107,7 +107,7 @@ final class CheckpointSchedulerTest {
             new StoredResults(),
             SpillStore.onHeap(),
             new UnappliedBudget(Long.MAX_VALUE),
-            new FeedState(null),
+            new FeedState(() -> null),
             applyLoop::add,
             () -> 0,
             instance -> Value.NOOP,

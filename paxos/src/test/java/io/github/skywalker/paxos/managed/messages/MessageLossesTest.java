@@ -36,8 +36,8 @@ final class MessageLossesTest {
               CatalogGroup.newBuilder().setId(3).setName("s").setRecoveredFrom(FORMER).build()),
           100);
 
-  private final FeedState sender = new FeedState(null);
-  private final FeedState target = new FeedState(null);
+  private final FeedState sender = new FeedState(() -> null);
+  private final FeedState target = new FeedState(() -> null);
 
   private static MessageRange upTo(long number) {
     return MessageRange.newBuilder().setSender(FORMER).setUpTo(number).build();

@@ -3,6 +3,7 @@ package io.github.skywalker.testkit.sim.world;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.network.Admission;
 import io.github.skywalker.network.Network;
@@ -18,7 +19,6 @@ import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.SplittableRandom;
 
 /**
@@ -276,14 +276,17 @@ public final class SimProcess implements SimulatedNode.Surroundings, Sender {
     return host.disk();
   }
 
+  /** Segments are smaller than users may choose, so that many of them are used. */
   @Override
-  public int segmentBytes() {
+  public int segmentBytes(NodeOptions options) {
     return host.swarm().segmentBytes;
   }
 
   @Override
-  public OptionalLong leastLogBound() {
-    return host.swarm().leastLogBound;
+  public long leastLogBound(NodeOptions options) {
+    return host.swarm()
+        .leastLogBound
+        .orElse(SimulatedNode.Surroundings.super.leastLogBound(options));
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.simulation.SimulatedNode;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.testkit.sim.world.ClientProcess;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Judge;
@@ -146,7 +147,7 @@ final class LargeResults {
 
     @Override
     public byte[] query(byte[] question) {
-      long held = host.process().held().results().bytes();
+      long held = bytesOf(host.process().held().results());
       if (hasOneReader && held > MAX_HEAP_BYTES / 4) {
         judge.fail(INVARIANT, "host %d asks a query beside %d bytes of answers", host.id(), held);
       }
@@ -159,8 +160,8 @@ final class LargeResults {
       check("messages", held.messages(), messages);
     }
 
-    private void check(String what, SimulatedNode.Spill held, long produced) {
-      if (held.heapBytes() > MAX_HEAP_BYTES || held.bytes() < produced) {
+    private void check(String what, SpillStore held, long produced) {
+      if (held.heapBytes() > MAX_HEAP_BYTES || bytesOf(held) < produced) {
         judge.fail(
             INVARIANT,
             "instance %d has produced %d bytes of %s; host %d counts %s, with a limit of %d",
@@ -168,7 +169,7 @@ final class LargeResults {
             produced,
             what,
             host.id(),
-            held,
+            held.heapBytes() + " bytes on the heap and " + held.fileBytes() + " in files",
             MAX_HEAP_BYTES);
       }
       if (held.fileBytes() > 0) {
@@ -308,7 +309,7 @@ final class LargeResults {
         () ->
             hosts.stream()
                 .map(host -> host.process().held())
-                .allMatch(held -> held.results().bytes() + held.messages().bytes() == 0));
+                .allMatch(held -> bytesOf(held.results()) + bytesOf(held.messages()) == 0));
   }
 
   /** The machine has no checkpoints, so it makes all its checks again. */
@@ -321,5 +322,9 @@ final class LargeResults {
         .filter(feed -> feed.newest().number() != EFFECTS_OF_A_COMMAND)
         .ifPresent(feed -> judge.fail("a replay has the same events", "%s", feed));
     awaitNothingHeld();
+  }
+
+  private static long bytesOf(SpillStore store) {
+    return store.heapBytes() + store.fileBytes();
   }
 }
