@@ -1,11 +1,14 @@
 package io.github.skywalker.spring;
 
 import io.github.skywalker.api.Node;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 
@@ -42,13 +45,34 @@ final class HealthBeans implements BeanDefinitionRegistryPostProcessor {
     }
   }
 
-  private static RootBeanDefinition define(
+  private RootBeanDefinition define(
       Actuator actuator, Supplier<Supplier<HealthReport>> createCheck) {
     RootBeanDefinition definition = new RootBeanDefinition(actuator.indicatorType());
-    definition.setInstanceSupplier(() -> actuator.indicator(createCheck.get()));
+    definition.setInstanceSupplier(
+        () -> {
+          Supplier<HealthReport> check = createCheck.get();
+          return actuator.indicator(
+              showsDetailsToAll() ? () -> check.get().withoutDetails() : check);
+        });
     // AOT processing cannot write code for a supplier. This class defines the bean at each start.
     definition.setAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE, true);
     return definition;
+  }
+
+  /**
+   * Whether the endpoint or one of its groups shows details without a login. The details name
+   * groups and nodes, for which the admin port requires a token.
+   */
+  private boolean showsDetailsToAll() {
+    return Binder.get(context.getEnvironment())
+        .bind("management.endpoint.health", Bindable.mapOf(String.class, String.class))
+        .orElseGet(Map::of)
+        .entrySet()
+        .stream()
+        .anyMatch(
+            each ->
+                each.getKey().matches("(?i)(.*\\.)?show[-_.]?details")
+                    && each.getValue().strip().equalsIgnoreCase("always"));
   }
 
   private Supplier<HealthReport> readinessOfNode() {

@@ -25,6 +25,10 @@ record HealthReport(Status status, Map<String, ?> details) {
     DOWN
   }
 
+  HealthReport withoutDetails() {
+    return new HealthReport(status, Map.of());
+  }
+
   static HealthReport readinessOfNode(Node node, GroupCreator creator) {
     Health health = node.health();
     List<String> problems = new ArrayList<>(creator.problems());

@@ -133,24 +133,23 @@ class NodeBeans {
       throw Property.invalid(
           "admin.address", address, "Add the dependency io.github.skywalker:skywalker-admin.");
     }
-    return Admin.start(node, address, properties.admin(), setup.isAlone());
+    return Admin.start(node, address, setup);
   }
 
   /** Is loaded only if the application has the admin server. */
   private static final class Admin {
-    static AutoCloseable start(
-        Node node, String address, SkywalkerProperties.Admin admin, boolean isAlone) {
+    static AutoCloseable start(Node node, String address, Setup setup) {
       InetSocketAddress local = Property.parse("admin.address", address, Property::localAddress);
       try {
         try {
-          return AdminServer.start(node, options(local, admin));
+          return AdminServer.start(node, options(local, setup));
         } catch (IOException failed) {
-          if (!isAlone || !(failed.getCause() instanceof BindException)) {
+          if (!setup.isAlone() || !(failed.getCause() instanceof BindException)) {
             throw failed;
           }
           // Spring keeps the contexts of earlier tests open.
           AdminServer server =
-              AdminServer.start(node, options(new InetSocketAddress(local.getAddress(), 0), admin));
+              AdminServer.start(node, options(new InetSocketAddress(local.getAddress(), 0), setup));
           log.info(
               "skywalker.admin.address is in use, so this process takes the port {}.",
               server.address().getPort());
@@ -161,16 +160,32 @@ class NodeBeans {
       }
     }
 
-    private static AdminOptions options(
-        InetSocketAddress address, SkywalkerProperties.Admin admin) {
+    private static AdminOptions options(InetSocketAddress address, Setup setup) {
+      SkywalkerProperties.Admin admin = setup.properties().admin();
       AdminOptions options =
           Property.parse("admin.address", address, own -> AdminOptions.at(own))
               .withHostNames(Objects.requireNonNullElse(admin.hostNames(), List.of()));
-      Path tokenFile = admin.tokenFile();
+      options = withToken(options, "admin.token-file", admin.tokenFile(), options::withTokenFile);
+      options =
+          withToken(
+              options, "admin.read-token-file", admin.readTokenFile(), options::withReadTokenFile);
+      if (!admin.tls() || setup.isAlone()) {
+        return options;
+      }
+      return options.withTls(
+          Property.required("tls.folder", setup.tls(), "skywalker.admin.tls needs a certificate."));
+    }
+
+    private interface TokenSetter {
+      AdminOptions read(Path file) throws IOException;
+    }
+
+    private static AdminOptions withToken(
+        AdminOptions without, String property, @Nullable Path file, TokenSetter setter) {
       try {
-        return tokenFile == null ? options : options.withTokenFile(tokenFile);
-      } catch (IOException failed) {
-        throw Property.invalid("admin.token-file", tokenFile, failed.toString());
+        return file == null ? without : setter.read(file);
+      } catch (IOException | IllegalArgumentException failed) {
+        throw Property.invalid(property, file, failed.toString());
       }
     }
   }

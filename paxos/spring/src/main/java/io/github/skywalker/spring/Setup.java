@@ -39,13 +39,13 @@ record Setup(SkywalkerProperties properties) {
    */
   boolean isAlone() {
     List<String> join = properties.join();
-    if (join == null || join.stream().allMatch(String::isBlank)) {
+    if (join == null || join.isEmpty() || join.stream().anyMatch(String::isBlank)) {
       throw Property.invalid(
           "join",
           null,
-          "It is missing or empty. Name the same three nodes in all processes. In a test or on your"
-              + " own computer, set skywalker.join=alone: the process then gets every lock,"
-              + " whatever other processes do.");
+          "It is missing or empty, or has an empty entry. Name the same three nodes in all"
+              + " processes. In a test or on your own computer, set skywalker.join=alone: the"
+              + " process then gets every lock, whatever other processes do.");
     }
     return join.equals(ALONE);
   }
@@ -87,6 +87,8 @@ record Setup(SkywalkerProperties properties) {
       Property.set("join", join(), all -> managed.join(all));
       Property.set("listen", properties.listen(), own -> node.listen(Property.localAddress(own)));
       Property.set("tls", tls(), node::tls);
+      node.trustedNetwork(properties.trustedNetwork());
+      node.tlsAllowPlain(properties.tls() != null && properties.tls().allowPlain());
       Property.set("may-found", properties.mayFound(), node::mayFound);
     }
     Property.set("cluster-name", properties.clusterName(), node::clusterName);
@@ -120,24 +122,50 @@ record Setup(SkywalkerProperties properties) {
     return String.join(",", Objects.requireNonNull(properties.join()));
   }
 
-  private @Nullable TlsOptions tls() {
-    SkywalkerProperties.Tls files = properties.tls();
-    if (files == null) {
+  /** Returns null if no property names a file. */
+  @Nullable TlsOptions tls() {
+    SkywalkerProperties.Tls given = properties.tls();
+    if (given == null) {
       return null;
     }
-    TlsOptions tls =
-        new TlsOptions(
-            file("tls.certificate", files.certificate()),
-            file("tls.key", files.key()),
-            file("tls.authority", files.authority()));
-    Path password = files.keyPasswordFile();
+    Path folder = given.folder();
+    Path password = given.keyPasswordFile();
+    boolean namesFile =
+        given.certificate() != null || given.key() != null || given.authority() != null;
+    TlsOptions tls;
+    if (folder != null) {
+      if (namesFile) {
+        throw Property.invalid(
+            "tls.folder",
+            folder,
+            "It replaces skywalker.tls.certificate, skywalker.tls.key and skywalker.tls.authority."
+                + " Set either the folder or these three.");
+      }
+      tls = TlsOptions.inFolder(folder);
+      List.of(tls.certificate(), tls.key(), tls.authority())
+          .forEach(each -> file("tls.folder", each));
+    } else if (namesFile || password != null) {
+      tls =
+          new TlsOptions(
+              file("tls.certificate", given.certificate()),
+              file("tls.key", given.key()),
+              file("tls.authority", given.authority()));
+    } else if (given.allowPlain()) {
+      throw Property.invalid("tls.allow-plain", true, "It needs skywalker.tls.folder.");
+    } else {
+      return null;
+    }
     return password == null
         ? tls
         : tls.withKeyPassword(new PasswordFile(file("tls.key-password-file", password)));
   }
 
   private static Path file(String name, @Nullable Path value) {
-    Path file = Property.required(name, value, "TLS needs a certificate, a key and an authority.");
+    Path file =
+        Property.required(
+            name,
+            value,
+            "TLS needs skywalker.tls.folder, or a certificate, a key and an authority.");
     if (!Files.isReadable(file)) {
       throw Property.invalid(name, file, "The file does not exist, or cannot be read.");
     }

@@ -33,11 +33,13 @@ public final class SkywalkerAutoConfiguration {
     return new HealthBeans(context);
   }
 
-  /** Warns before the properties are bound, because a misspelt name may stop the start. */
+  /**
+   * Runs before the properties are bound, so that a misspelt name is reported, and not its effect.
+   */
   @Bean
   static ConfigurationPropertiesBindHandlerAdvisor skywalkerVariables(
       ConfigurableEnvironment environment) {
-    Variables.warnOfUnknown(environment);
+    Variables.refuseUnknown(environment);
     return Variables::ignoreAdmin;
   }
 

@@ -16,7 +16,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param join the addresses of some nodes, the same in all processes; required. With the value
  *     {@code alone}, the process runs alone, with a free port on the loopback address and a
  *     temporary directory. It then ignores {@code client}, {@code ephemeral}, {@code address},
- *     {@code listen}, {@code dataDirectory}, {@code mayFound}, {@code replicas} and {@code tls}.
+ *     {@code listen}, {@code dataDirectory}, {@code mayFound}, {@code trustedNetwork}, {@code
+ *     replicas} and {@code tls}.
  * @param client whether the process is a client, and not a node. A client uses only {@code join},
  *     {@code clusterName}, {@code zone}, {@code tls} and {@code coordination}.
  * @param ephemeral whether the process gets a new address and an empty disk at each start; see
@@ -25,9 +26,11 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param address the host and port at which others reach this node; required for a node
  * @param listen the local host and port, if they differ from the address
  * @param dataDirectory the directory of this node, which must outlast restarts; required for a node
- * @param clusterName the name of the cluster. Default: {@code skywalker}.
+ * @param clusterName the name of the cluster. Default: the name in the certificate. Without one,
+ *     the name is {@code skywalker} on loopback, and a node beyond loopback does not start.
  * @param zone the rack or availability zone of this process
  * @param mayFound see {@link io.github.skywalker.api.NodeOptions#mayFound}
+ * @param trustedNetwork see {@link io.github.skywalker.api.NodeOptions#trustedNetwork}
  * @param maxClients the number of clients that this node accepts. They may use all groups and their
  *     feeds.
  * @param replicas the number of replicas of the groups that the starter creates. Default: the
@@ -49,6 +52,7 @@ public record SkywalkerProperties(
     @Nullable String clusterName,
     @Nullable String zone,
     @Nullable Boolean mayFound,
+    boolean trustedNetwork,
     int maxClients,
     @Nullable Integer replicas,
     @DefaultValue Map<String, String> groups,
@@ -73,25 +77,38 @@ public record SkywalkerProperties(
   /**
    * The properties below {@code skywalker.tls}: see {@link io.github.skywalker.api.TlsOptions}.
    *
-   * @param certificate required
-   * @param key required
-   * @param authority required
+   * @param folder a folder from {@code skywalker certificates}; replaces the three files
+   * @param certificate required without a folder
+   * @param key required without a folder
+   * @param authority required without a folder
    * @param keyPasswordFile the file with the password of an encrypted key
+   * @param allowPlain see {@link io.github.skywalker.api.NodeOptions#tlsAllowPlain}; a client
+   *     ignores it
    */
   public record Tls(
+      @Nullable Path folder,
       @Nullable Path certificate,
       @Nullable Path key,
       @Nullable Path authority,
-      @Nullable Path keyPasswordFile) {}
+      @Nullable Path keyPasswordFile,
+      boolean allowPlain) {}
 
   /**
    * The properties below {@code skywalker.admin}.
    *
    * @param address the local host and port of the page and the command {@code skywalker}
    * @param tokenFile the file with the token that actions require. Default: actions are off.
+   * @param readTokenFile the file with a token that can only read. Default: on loopback all callers
+   *     may read, and elsewhere only those with the token for actions.
+   * @param tls whether the port uses HTTPS, with the certificate of the node. A process that runs
+   *     alone ignores it.
    * @param hostNames further names under which the port answers, such as that of a service or a
    *     proxy. Default: only IP addresses, {@code localhost} and the host of the node.
    */
   public record Admin(
-      @Nullable String address, @Nullable Path tokenFile, @Nullable List<String> hostNames) {}
+      @Nullable String address,
+      @Nullable Path tokenFile,
+      @Nullable Path readTokenFile,
+      boolean tls,
+      @Nullable List<String> hostNames) {}
 }

@@ -1,13 +1,12 @@
 package io.github.skywalker.spring;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -23,12 +22,14 @@ import org.springframework.core.env.PropertySource;
  * starter. Spring refuses unknown names only in other sources.
  */
 final class Variables {
-  private static final Logger log = LoggerFactory.getLogger(Variables.class);
-
-  /** The variables of our command and scripts, and those that Kubernetes sets for each service. */
+  /**
+   * The names that the library, our command and builds use, and those that Kubernetes sets for each
+   * service.
+   */
   private static final Pattern OF_OTHERS =
       Pattern.compile(
-          "SKYWALKER_(ADMIN|ADMIN_CA|CACHE|JAVA_OPTS|TLS_KEY_PASSWORD"
+          "skywalker\\.(storeTypes|version)"
+              + "|SKYWALKER_(ADMIN|ADMIN_CA|CACHE|JAVA_OPTS|TLS_KEY_PASSWORD|VERSION"
               + "|(.*_)?(SERVICE_HOST|SERVICE_PORT.*|PORT_[0-9]+_(TCP|UDP|SCTP).*))");
 
   private static final String LIST_ELEMENT = "(join|admin[._]host[-_]?names)[_\\[][0-9]+[_\\]]?";
@@ -51,8 +52,12 @@ final class Variables {
     };
   }
 
-  /** Logs only names, because a value may be a secret. */
-  static void warnOfUnknown(ConfigurableEnvironment environment) {
+  /**
+   * Stops the start at an unknown name. With a misspelt one, the process would use the value of a
+   * file or a default, and so could get its locks from another cluster or group than the others.
+   * Shows only names, because a value may be a secret.
+   */
+  static void refuseUnknown(ConfigurableEnvironment environment) {
     List<String> properties = Property.names();
     String known =
         properties.stream()
@@ -60,6 +65,7 @@ final class Variables {
             .collect(Collectors.joining("|", "(?i)skywalker[._](" + LIST_ELEMENT + "|", ")"));
     Set<String> all = new TreeSet<>(environment.getSystemEnvironment().keySet());
     all.addAll(System.getProperties().stringPropertyNames());
+    List<String> unknown = new ArrayList<>();
     for (String name : all) {
       boolean isOfOthers =
           OF_OTHERS.matcher(name).matches()
@@ -68,12 +74,16 @@ final class Variables {
           && !name.matches(known)
           && !isOfOthers
           && !isInPlaceholder(environment, name)) {
-        log.warn(
-            "{} is ignored, because it names no property. Check its spelling. The properties below"
-                + " skywalker are {}.",
-            name,
-            properties);
+        unknown.add(name);
       }
+    }
+    if (!unknown.isEmpty()) {
+      throw new IllegalStateException(
+          "These environment variables or system properties name no property: "
+              + unknown
+              + ". Correct their spelling, or remove them. The properties below skywalker are "
+              + properties
+              + ".");
     }
   }
 

@@ -83,7 +83,7 @@ class PropertiesPageTest {
     Map.<String, Object>of(
             "client", properties.client(),
             "ephemeral", managed.ephemeral(),
-            "cluster-name", node.clusterName(),
+            "trusted-network", node.trustedNetwork(),
             "zone", managed.zone(),
             "may-found", node.mayFound() ? "true" : "only on loopback",
             "max-clients", managed.maxClients(),

@@ -66,6 +66,7 @@ class PropertiesTest {
         "join=",
         "join=${UNSET:}",
         "join=${UNSET:},${UNSET:}",
+        "join=${UNSET:},127.0.0.1:1",
         "client=true",
         "ephemeral=true",
         "address=a:1"
@@ -95,6 +96,10 @@ class PropertiesTest {
           skywalker.coordination.tokens-above=-1| coordination.tokens-above    | between 0
           skywalker.tls.key=node.key            | skywalker.tls.certificate    | missing
           skywalker.tls.certificate=node.pem    | skywalker.tls.certificate    | does not exist
+          skywalker.tls.folder=missing          | skywalker.tls.folder         | does not exist
+          skywalker.tls.allow-plain=true        | skywalker.tls.allow-plain    | needs skywalker.tls.folder
+          skywalker.listen=192.0.2.1:1          | skywalker.tls.folder         | skywalker.trusted-network
+          skywalker.listen=192.0.2.1:1          | skywalker.cluster-name       | needs a name
           skywalker.admin=127.0.0.1:9001        | skywalker.admin              | unbound
           skywalker.admin.address=9001          | skywalker.admin.address      | host:port
           """)
@@ -170,11 +175,11 @@ class PropertiesTest {
   }
 
   @Test
-  void onlyAMisspeltVariableGetsAWarning() throws Exception {
+  void onlyAMisspeltVariableStopsTheStart() throws Exception {
     Path log = directory.resolve("log");
     ProcessBuilder builder =
         withoutOptionalLibraries("--skywalker.zone=${SKYWALKER_RACK}")
-            .options("-Dskywalker.zome=a", "-Dskywalker.maxClients=1")
+            .options("-Dskywalker.zome=a", "-Dskywalker.version=1", "-Dskywalker.maxClients=1")
             .builder();
     builder
         .environment()
@@ -191,14 +196,20 @@ class PropertiesTest {
     int status = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start().waitFor();
 
     String text = Files.readString(log);
-    assertEquals(0, status, text);
+    assertEquals(1, status, text);
+    assertTrue(text.contains("name no property: [SKYWALKER_JION, skywalker.zome]."), text);
+  }
+
+  @Test
+  void anEmptyVariableDoesNotFallBackOnAFileThatSaysAlone() throws Exception {
+    Path file = Files.writeString(directory.resolve("own.properties"), Applications.ALONE);
+    Path log = directory.resolve("log");
+    ProcessBuilder builder =
+        Jvm.of(Plain.class, "--spring.config.location=" + file.toUri()).builder();
+    builder.environment().put("SKYWALKER_JOIN", "");
     assertEquals(
-        List.of("SKYWALKER_JION", "skywalker.zome"),
-        Pattern.compile("WARN .* (\\S+) is ignored")
-            .matcher(text)
-            .results()
-            .map(each -> each.group(1))
-            .toList());
+        1, builder.redirectErrorStream(true).redirectOutput(log.toFile()).start().waitFor());
+    assertTrue(Files.readString(log).contains("It is missing or empty"), Files.readString(log));
   }
 
   @Test
