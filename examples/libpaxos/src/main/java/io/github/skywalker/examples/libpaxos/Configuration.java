@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,6 +34,8 @@ final class Configuration {
   /** The highest id in the file. A member's node id is one higher, because node ids begin at 1. */
   static final int MAX_ID = 999;
 
+  static final String DEFAULT_CLUSTER_NAME = "libpaxos";
+
   /** The members of the group, by their id in the file. */
   final NavigableMap<Integer, Member> acceptors = new TreeMap<>();
 
@@ -49,6 +52,12 @@ final class Configuration {
   Duration proposerTimeout = Duration.ofSeconds(1);
   boolean durable;
   boolean trashFiles;
+  boolean trustsNetwork;
+  Optional<String> clusterName = Optional.empty();
+
+  /** Whether empty members found the group by themselves; empty for only on loopback. */
+  Optional<Boolean> mayFound = Optional.empty();
+
   Path directory = Path.of(System.getProperty("java.io.tmpdir"), "acceptor");
 
   private final Set<InetSocketAddress> usedAddresses = new HashSet<>();
@@ -77,6 +86,25 @@ final class Configuration {
     return configuration;
   }
 
+  /** Refuses to listen beyond loopback without the choices for that. The ports have no TLS. */
+  void requireChoicesFor(String host) {
+    require(
+        (trustsNetwork && clusterName.isPresent())
+            || Addresses.isLoopback(new InetSocketAddress(host, 0)),
+        "Other computers may reach "
+            + host
+            + ", and every program there could submit and read values. If you trust them all, add"
+            + " the lines \"trusted-network yes\" and \"cluster-name NAME\". A group that was"
+            + " founded without a name has the name "
+            + DEFAULT_CLUSTER_NAME
+            + ".");
+  }
+
+  /** Returns the directory of a member. */
+  Path directoryOf(int id) {
+    return directory.resolve("acceptor-" + id);
+  }
+
   private void set(String key, String value) {
     switch (key) {
       case "replica", "r" -> addProcess(value, true, true);
@@ -91,6 +119,12 @@ final class Configuration {
       case "proposer-timeout" -> proposerTimeout = Duration.ofSeconds(number(key, value, 1, 60));
       case "storage-backend" -> durable = oneOf(key, value, "memory", "lmdb").equals("lmdb");
       case "acceptor-trash-files" -> trashFiles = isYes(key, value);
+      case "trusted-network" -> trustsNetwork = isYes(key, value);
+      case "may-found" -> mayFound = Optional.of(isYes(key, value));
+      case "cluster-name" -> {
+        require(!value.isEmpty() && value.length() <= 128, key + " needs 1 to 128 characters");
+        clusterName = Optional.of(value);
+      }
       case "lmdb-env-path" -> directory = path(value);
       case "proposer-preexec-window", "lmdb-sync", "lmdb-mapsize" -> keysWithoutEffect.add(key);
       default ->

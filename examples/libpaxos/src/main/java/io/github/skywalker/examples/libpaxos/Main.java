@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.libpaxos;
 
 import io.github.skywalker.examples.service.cli.Program;
+import io.github.skywalker.examples.service.files.FoundingRequest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -80,8 +81,9 @@ final class Main {
         configuration.acceptors.values().stream().map(Configuration::clientAddress).toList();
     AtomicInteger turn = new AtomicInteger();
     boolean noDelay = configuration.tcpNoDelay;
-    try (ServerSocket clients =
-        Connections.listen(Objects.requireNonNull(configuration.proposers.get(id)))) {
+    InetSocketAddress own = Objects.requireNonNull(configuration.proposers.get(id));
+    configuration.requireChoicesFor(own.getHostString());
+    try (ServerSocket clients = Connections.listen(own)) {
       log.info("Started as a proposer that passes values on to the acceptors.");
       Connections.acceptAll(
           clients,
@@ -101,6 +103,21 @@ final class Main {
     Configuration configuration = read(file);
     requireId(file, "replica", id, configuration.replicas);
     new Nodes(configuration).runMember(id, /* proposes= */ true, /* prints= */ true);
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
+      description =
+          "Founds the group beyond loopback. Run it once, on the computer of a waiting member.",
+      footer = {"Example:", "  libpaxos init 0 paxos.conf"})
+  void init(
+      @Parameters(paramLabel = "ID", description = "id of that member in the file") int id,
+      @Parameters(paramLabel = "FILE", defaultValue = "paxos.conf", description = FILE) Path file)
+      throws IOException, InterruptedException {
+    Configuration configuration = read(file);
+    requireId(file, "acceptor", id, configuration.acceptors.keySet());
+    FoundingRequest.send(configuration.directoryOf(id));
+    log.info("Member {} has the request. Its log shows the result.", id);
   }
 
   @Command(

@@ -2,6 +2,7 @@ package io.github.skywalker.examples.libpaxos;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
@@ -10,6 +11,8 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.service.files.DataLock;
+import io.github.skywalker.examples.service.files.FoundingRequest;
+import io.github.skywalker.paxos.DataPaths;
 import io.github.skywalker.paxos.PaxosNode;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -17,8 +20,10 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
@@ -29,6 +34,7 @@ final class Nodes {
 
   private static final Logger log = LoggerFactory.getLogger(Nodes.class);
   private static final int GROUP = 0;
+  private static final Duration REQUEST_POLL = Duration.ofMillis(100);
   private static final String RESTART_ADVICE =
       "\nWith storage-backend memory, a member cannot return. Restart all members, or use lmdb.";
 
@@ -42,7 +48,8 @@ final class Nodes {
   /** Runs a member until it fails. Members that propose are preferred as the master. */
   void runMember(int id, boolean proposes, boolean prints) throws IOException {
     Member self = Objects.requireNonNull(configuration.acceptors.get(id));
-    Path directory = configuration.directory.resolve("acceptor-" + id);
+    configuration.requireChoicesFor(self.host());
+    Path directory = configuration.directoryOf(id);
     deliveries.printing.set(prints);
     try (ServerSocket clients = Connections.listen(Configuration.clientAddress(self));
         DataLock lock = configuration.durable ? DataLock.take(directory) : null) {
@@ -52,8 +59,8 @@ final class Nodes {
       }
       GroupOptions.Builder group =
           GroupOptions.builder(GROUP).foundingMembers(configuration.acceptors.values());
-      Node node =
-          PaxosNode.start(options(self, data, group).masterPriority(proposes ? 1 : 0).build());
+      NodeOptions options = options(self, data, group).masterPriority(proposes ? 1 : 0).build();
+      Node node = PaxosNode.start(options);
       Runtime.getRuntime().addShutdownHook(new Thread(node::close));
       log.info(
           "Started with id {}, which is node {} in the messages of the library.",
@@ -61,12 +68,37 @@ final class Nodes {
           self.nodeId());
       Connections.Handler handler =
           client -> Connections.serve(client, value -> propose(node, value));
-      CompletableFuture.anyOf(node.ready().exceptionally(halted -> null), deliveries.failure)
-          .join();
+      CompletableFuture<?> started =
+          CompletableFuture.anyOf(node.ready().exceptionally(halted -> null), deliveries.failure);
+      if (!options.mayFound()) {
+        foundOnRequest(node, directory, started);
+      }
+      started.join();
       Connections.inBackground(
           clients, () -> Connections.acceptAll(clients, configuration.tcpNoDelay, handler));
       throw new IOException(
           deliveries.failure.join() + (configuration.durable ? "" : RESTART_ADVICE));
+    }
+  }
+
+  /** Passes each {@code libpaxos init} to the node, until that has started. */
+  private static void foundOnRequest(Node node, Path directory, CompletableFuture<?> started)
+      throws IOException {
+    DataPaths.createPrivate(directory);
+    FoundingRequest requests = FoundingRequest.listen(directory);
+    log.info(
+        "Waiting for the group. If it is new, run \"libpaxos init {} FILE\" once on this computer,"
+            + " while all members run.",
+        node.self().nodeId() - 1);
+    while (!started.isDone()) {
+      if (requests.take()) {
+        try {
+          log.info("The group {} is founded.", node.control().foundCluster().join());
+        } catch (CompletionException failed) {
+          log.error("The group is not founded: {}", String.valueOf(failed.getCause()));
+        }
+      }
+      Uninterruptibles.sleepUninterruptibly(REQUEST_POLL);
     }
   }
 
@@ -86,6 +118,7 @@ final class Nodes {
    */
   void runLearner() throws IOException, InterruptedException {
     Member self = newFollower();
+    configuration.requireChoicesFor(self.host());
     Path data = Files.createTempDirectory("learner");
     deliveries.printing.set(configuration.learnerCatchUp);
     Node node =
@@ -131,10 +164,11 @@ final class Nodes {
         .machine(deliveries)
         .retryPeriod(configuration.proposerTimeout)
         .onHalt((id, reason) -> deliveries.failure.complete("Stopped: " + reason));
-    return NodeOptions.builder()
-        .mayFound(true) // LibPaxos has no step that founds a cluster.
-        .self(self)
-        .clusterName("libpaxos")
+    NodeOptions.Builder node = NodeOptions.builder();
+    configuration.mayFound.ifPresent(node::mayFound);
+    return node.self(self)
+        .clusterName(configuration.clusterName.orElse(Configuration.DEFAULT_CLUSTER_NAME))
+        .trustedNetwork(configuration.trustsNetwork)
         .dataDirectory(data)
         .storage(configuration.durable ? NodeOptions.Storage.JOURNAL : NodeOptions.Storage.MEMORY)
         .tcpNoDelay(configuration.tcpNoDelay)

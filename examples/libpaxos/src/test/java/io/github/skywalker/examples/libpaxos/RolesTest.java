@@ -179,4 +179,27 @@ class RolesTest {
     assertFalse(replica.text().contains(old));
     assertTrue(Files.exists(other));
   }
+
+  @Test
+  void aMemberBeyondLoopbackNamesTheKeysThatItNeeds() throws Exception {
+    configure(
+        "paxos.conf", "replica 0 192.0.2.1 8800\nproposer 1 192.0.2.1 5550\ncluster-name a\n");
+    for (String words : List.of("replica 0", "proposer 1")) {
+      Role role = start(words);
+      assertEquals(1, role.process().waitFor(), role.text());
+      assertTrue(role.text().contains("trusted-network yes"), role.text());
+    }
+  }
+
+  @Test
+  void membersThatMayNotFoundWaitForInit() throws Exception {
+    configure("paxos.conf", lines("replica", 2) + "may-found no\n");
+    List<Role> members = List.of(start("replica 0"), start("replica 1"));
+    for (Role member : members) {
+      member.awaitText("run \"libpaxos init " + members.indexOf(member));
+    }
+    assertEquals(0, start("init 1").process().waitFor());
+    members.get(1).awaitText("is founded");
+    start("client").awaitProgress();
+  }
 }

@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
     subcommands = {
       ClusterCommand.class,
       ServerCommand.class,
+      InitCommand.class,
       ShellCommand.class,
       ImportCommand.class
     },

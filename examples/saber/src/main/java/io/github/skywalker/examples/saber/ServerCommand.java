@@ -4,13 +4,11 @@ import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.examples.saber.config.ConfigFile;
 import io.github.skywalker.examples.saber.config.Settings;
 import io.github.skywalker.examples.saber.server.Server;
-import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.paxos.admin.AdminOptions;
 import io.github.skywalker.paxos.tool.AdminFlags;
 import io.github.skywalker.paxos.tool.ServerLifetime;
 import io.github.skywalker.paxos.tool.TlsFlags;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -18,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -34,7 +31,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "Example:",
       "  saber server zoo.cfg",
-      "  saber server --id 1 --data data --members 1=a:2888,2=b:2888,3=c:2888"
+      "  saber server --id 1 --data data --members 1=a:2888,2=b:2888,3=c:2888 --tls tls"
     })
 final class ServerCommand implements Callable<Integer> {
 
@@ -57,8 +54,8 @@ final class ServerCommand implements Callable<Integer> {
       names = "--cluster",
       paramLabel = "NAME",
       description =
-          "name of the cluster (clusterName); default saber. A restored cluster has the name that"
-              + " the restore gave it.")
+          "name of the ensemble (clusterName); default: that of the certificate, or saber on"
+              + " loopback. A restored ensemble has the name that the restore gave it.")
   private @Nullable String cluster;
 
   @Option(
@@ -102,6 +99,13 @@ final class ServerCommand implements Callable<Integer> {
               + " the server as node id if that is unused")
   private boolean joins;
 
+  @Option(
+      names = "--trusted-network",
+      description =
+          "serve other computers without TLS or a login (trustedNetwork); every program that"
+              + " reaches the ports can then read and change the whole tree")
+  private boolean trustsNetwork;
+
   @Mixin private ServerLifetime lifetime = new ServerLifetime();
   @Mixin private AdminFlags admin = new AdminFlags();
   @Mixin private TlsFlags tls = new TlsFlags();
@@ -109,6 +113,10 @@ final class ServerCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     ConfigFile config = readConfig();
+    TlsOptions files = tls.options();
+    if (files != null && !config.has("clusterName")) {
+      files.clusterName().ifPresent(name -> config.set("clusterName", name));
+    }
     Settings settings = Settings.of(config);
     if (joins && settings.members().size() == 1) {
       throw new IllegalArgumentException(
@@ -125,23 +133,17 @@ final class ServerCommand implements Callable<Integer> {
               + foreign
               + ". Copy the tree with \"saber import\".");
     }
-    TlsOptions files = tls.options();
     Supplier<Optional<AdminOptions>> page = admin.options(settings.self().member().host(), files);
     if (files != null && settings.quorumTls().isPresent()) {
-      throw new IllegalArgumentException("Give either sslQuorum=true or --tls-cert, not both");
+      throw new IllegalArgumentException("Give either sslQuorum=true or --tls, not both");
     }
     if (files != null && settings.unifiesPort()) {
       System.out.println(
-          "client.portUnification has no effect with --tls-cert: clientPort serves only clients"
+          "client.portUnification has no effect with --tls: clientPort serves only clients"
               + " with TLS.");
     }
-    Stream.concat(
-            config.warnings().stream(),
-            settings
-                .clientAddresses()
-                .plain()
-                .flatMap(port -> openPortWarning(port, files != null))
-                .stream())
+    config
+        .warnings()
         .forEach(warning -> LoggerFactory.getLogger(ServerCommand.class).warn("{}", warning));
     Server server = Server.start(settings, joins, files);
     return lifetime.run(
@@ -151,19 +153,6 @@ final class ServerCommand implements Callable<Integer> {
         page.get().orElse(null),
         server,
         reason -> HaltAdvice.adapt(reason, settings));
-  }
-
-  /** Returns a warning if other machines can connect to the client port without a certificate. */
-  static Optional<String> openPortWarning(InetSocketAddress address, boolean usesTls) {
-    if (usesTls || Addresses.isLoopback(address)) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        "The client port "
-            + Addresses.show(address)
-            + " is open to other machines without TLS, so only ACLs protect the nodes, and"
-            + " credentials are sent unencrypted. Set up TLS with --tls-cert, --tls-key and"
-            + " --tls-ca, or set clientPortAddress=127.0.0.1.");
   }
 
   private ConfigFile readConfig() throws IOException {
@@ -180,6 +169,7 @@ final class ServerCommand implements Callable<Integer> {
     setIfGiven(config, "clientPort", clientPort);
     setIfGiven(config, "quorumListenAddress", listen);
     setIfGiven(config, "masterPriority", masterPriority);
+    setIfGiven(config, "trustedNetwork", trustsNetwork ? "true" : null);
     return config;
   }
 

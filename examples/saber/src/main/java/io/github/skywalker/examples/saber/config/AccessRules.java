@@ -23,6 +23,7 @@ import java.util.TreeSet;
  * @param keepsFailedSaslClients whether a client with a wrong SASL password stays connected
  * @param skipsAcls whether each client has all permissions
  * @param words the enabled four-letter words; {@code *} stands for all
+ * @param publicWords the words and HTTP commands for other computers without a certificate
  */
 public record AccessRules(
     Set<String> schemes,
@@ -34,12 +35,16 @@ public record AccessRules(
     String x509SuperUser,
     boolean keepsFailedSaslClients,
     boolean skipsAcls,
-    Set<String> words) {
+    Set<String> words,
+    Set<String> publicWords) {
 
   private static final Splitter LIST = Splitter.on(',').trimResults().omitEmptyStrings();
 
   /** These words show no paths, and change nothing. */
   private static final String DEFAULT_WORDS = "ruok,srvr,stat,mntr,cons,isro,conf,envi";
+
+  /** These words show no clients and no settings. */
+  private static final String PROBES = "ruok,srvr,isro";
 
   private static final String PROVIDERS = "org.apache.zookeeper.server.auth.";
   private static final Map<String, String> SCHEME_OF_PROVIDER =
@@ -69,7 +74,8 @@ public record AccessRules(
         file.text("X509AuthenticationProvider.superUser", ""),
         file.flag("allowSaslFailedClients") && !required.contains("sasl"),
         skipsAcls(file),
-        words(file));
+        words(file, DEFAULT_WORDS),
+        words(file, PROBES));
   }
 
   private static Set<String> providedSchemes(ConfigFile file) {
@@ -138,9 +144,9 @@ public record AccessRules(
     return text.equals("yes");
   }
 
-  private static Set<String> words(ConfigFile file) {
+  private static Set<String> words(ConfigFile file, String otherwise) {
     ImmutableSet.Builder<String> words = ImmutableSet.builder();
-    words.addAll(LIST.split(file.text("4lw.commands.whitelist", DEFAULT_WORDS)));
+    words.addAll(LIST.split(file.text("4lw.commands.whitelist", otherwise)));
     // ZooKeeper's start script needs srvr, and read-only clients need isro.
     words.add("srvr");
     if (file.flag(Settings.READ_ONLY_MODE)) {
@@ -151,6 +157,16 @@ public record AccessRules(
 
   public boolean allowsWord(String word) {
     return words.contains(word) || words.contains("*");
+  }
+
+  /** Whether a caller on another computer may use a word without a certificate. */
+  public boolean isPublic(String word) {
+    return publicWords.contains(word) || publicWords.contains("*");
+  }
+
+  /** Whether each client must prove a secret. Each client can get an identity of digest or ip. */
+  public boolean requiresSecret() {
+    return !requiredSchemes.isEmpty() && Set.of("sasl", "x509").containsAll(requiredSchemes);
   }
 
   /** Leaves out the passwords. */

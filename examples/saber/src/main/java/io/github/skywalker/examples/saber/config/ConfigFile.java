@@ -73,6 +73,11 @@ public final class ConfigFile {
         value.strip());
   }
 
+  /** Whether a setting is given. */
+  public boolean has(String key) {
+    return values.containsKey(key);
+  }
+
   String text(String key, String otherwise) {
     used.add(key);
     return values.getOrDefault(key, otherwise);

@@ -43,6 +43,7 @@ public record Settings(
     boolean unifiesPort,
     Optional<KeyStores> quorumTls,
     AccessRules access,
+    NetworkTrust trust,
     int masterLease,
     int masterPriority,
     int minSessionTimeout,
@@ -66,6 +67,7 @@ public record Settings(
   /** The default of {@link #checkpointInstances}. */
   public static final int DEFAULT_SNAP_COUNT = 100_000;
 
+  static final String DEFAULT_CLUSTER_NAME = "saber";
   static final String READ_ONLY_MODE = "readonlymode.enabled";
 
   private static final String PORT_UNIFICATION = "client.portUnification";
@@ -85,7 +87,7 @@ public record Settings(
   public static Settings of(ConfigFile file) throws IOException {
     Protections.check(file);
     Path data = dataDirectory(file);
-    String clusterName = file.text("clusterName", "saber");
+    String clusterName = file.text("clusterName", DEFAULT_CLUSTER_NAME);
     List<ServerLine> lines = file.servers();
     ServerLine own = ServerLines.own(lines, file, data);
     if (own.isWitness()) {
@@ -126,7 +128,7 @@ public record Settings(
             ? List.of(self)
             : lines.stream().map(line -> line.equals(own) ? self : line).toList(),
         isStandalone ? "" : ServerLines.published(lines, file),
-        DataPaths.resolve(data, SUBDIRECTORY + "/" + DataPaths.NODE_FILE).resolve(SUBDIRECTORY),
+        nodeDirectory(data),
         clusterName,
         listenAddress(file, own),
         clients,
@@ -134,6 +136,7 @@ public record Settings(
         unifiesPort,
         file.flag("sslQuorum") ? Optional.of(KeyStores.forServers(file)) : Optional.empty(),
         AccessRules.of(file, clientTls.isPresent()),
+        NetworkTrust.of(file),
         file.number("masterLease", 1000, 200, 60_000),
         file.number("masterPriority", 0, -100, 100),
         minTimeout,
@@ -153,6 +156,12 @@ public record Settings(
         file.text("admin.commandURL", "/commands")
             .replaceFirst("^/*", "/")
             .replaceFirst("/+$", ""));
+  }
+
+  /** Returns the directory of the node for a {@code dataDir}. */
+  public static Path nodeDirectory(Path dataDir) throws IOException {
+    return DataPaths.resolve(dataDir, SUBDIRECTORY + "/" + DataPaths.NODE_FILE)
+        .resolve(SUBDIRECTORY);
   }
 
   private static Path dataDirectory(ConfigFile file) {

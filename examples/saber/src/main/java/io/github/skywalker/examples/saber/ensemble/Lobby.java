@@ -1,14 +1,21 @@
 package io.github.skywalker.examples.saber.ensemble;
 
 import com.google.common.base.Stopwatch;
+import io.github.skywalker.api.Address;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.examples.saber.config.Settings;
+import io.github.skywalker.examples.service.files.FoundingRequest;
+import io.github.skywalker.paxos.DataPaths;
 import io.github.skywalker.paxos.Visits;
 import java.io.IOException;
 import java.net.BindException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,11 +32,19 @@ public final class Lobby implements AutoCloseable {
   private static final Duration FIRST_REPORT = Duration.ofSeconds(3);
   static final Duration REPORT_PERIOD = Duration.ofSeconds(30);
 
+  /** The time for which a request to found is valid. */
+  private static final Duration REQUEST_LIFE = Duration.ofSeconds(10);
+
   private final Settings settings;
+  private final boolean foundsByItself;
+  private final FoundingRequest requests;
   private final Search search;
   private final Visits visits;
   private final Stopwatch age;
   private Duration nextReport = FIRST_REPORT;
+
+  /** The age until which the last request is valid. */
+  private Duration requestedUntil = Duration.ZERO;
 
   /**
    * Opens the port for peers.
@@ -39,6 +54,8 @@ public final class Lobby implements AutoCloseable {
    */
   public Lobby(Settings settings, boolean joins, NodeOptions options) throws IOException {
     this.settings = settings;
+    this.foundsByItself = options.mayFound();
+    this.requests = FoundingRequest.listen(settings.data());
     Search begun =
         new Search(
             settings.self().member(),
@@ -74,8 +91,12 @@ public final class Lobby implements AutoCloseable {
     Duration end = age.elapsed().plus(LISTENING.multipliedBy(2));
     while (age.elapsed().compareTo(end) < 0) {
       boolean isLate = age.elapsed().compareTo(LISTENING) >= 0;
-      Optional<Search.Decision> decision =
-          search.decide(Answer.collect(visits, search.addresses()), isLate);
+      Map<Address, Answer> round = Answer.collect(visits, search.addresses());
+      if (requests.take()) {
+        requestedUntil = age.elapsed().plus(REQUEST_LIFE);
+        nextReport = age.elapsed().plus(FIRST_REPORT);
+      }
+      Optional<Search.Decision> decision = search.decide(round, isLate, whyNotFounding());
       if (decision.isPresent()) {
         return Optional.of(enter(decision.get()));
       }
@@ -86,6 +107,40 @@ public final class Lobby implements AutoCloseable {
       Thread.sleep((age.elapsed().compareTo(REPORT_PERIOD) < 0 ? PAUSE : LONG_PAUSE).toMillis());
     }
     return Optional.empty();
+  }
+
+  private @Nullable String whyNotFounding() {
+    return foundsByItself || age.elapsed().compareTo(requestedUntil) < 0
+        ? null
+        : "If the ensemble is new, run \"saber init --data "
+            + settings.data().toAbsolutePath().getParent()
+            + "\" once on this computer, while all servers run. If it has existed before, do not:"
+            + " check the data directory, and start the servers that have data.";
+  }
+
+  /**
+   * Asks the server that waits in a directory to found an ensemble, and waits until it has one.
+   *
+   * @return false if the server had an ensemble before
+   * @throws IOException if no server waits there, or it cannot found; the request has no later
+   *     effect
+   */
+  public static boolean requestFounding(Path data) throws IOException, InterruptedException {
+    Path nodeFile = data.resolve(DataPaths.NODE_FILE);
+    if (Files.exists(nodeFile)) {
+      return false;
+    }
+    FoundingRequest.send(data);
+    Stopwatch waited = Stopwatch.createStarted();
+    while (!Files.exists(nodeFile)) {
+      if (waited.elapsed().compareTo(REQUEST_LIFE.plusSeconds(2)) > 0) {
+        throw new IOException(
+            "No ensemble was founded. That needs all servers of the file, running and empty. The"
+                + " log of this server names the obstacle. Remove it, and repeat this command.");
+      }
+      Thread.sleep(PAUSE.toMillis());
+    }
+    return true;
   }
 
   private Identity enter(Search.Decision decision) throws IOException {

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * and a process never becomes empty again. A founder shows these tokens, so that the other
  * processes of that moment become founders too. Every other process joins.
  *
+ * <p>Empty servers may also have lost their disks while the rest of their ensemble is silent. So
+ * the first founder needs a permission, which the caller of {@link #decide} gives.
+ *
  * <p>A witness takes no part in this. It shows no card, and calls the servers also when it is new.
  * It cannot hold the only copy of the tree, and it refuses a second founder with the same node id.
  *
@@ -137,8 +140,10 @@ final class Search {
    * Takes the answers of a round, which has begun after the end of the round before.
    *
    * @param isLate whether the members of an ensemble had time to call before this round began
+   * @param withheld why this server must not be the first founder now; null if it may
    */
-  synchronized Optional<Decision> decide(Map<Address, Answer> round, boolean isLate) {
+  synchronized Optional<Decision> decide(
+      Map<Address, Answer> round, boolean isLate, @Nullable String withheld) {
     List<Card> cards =
         round.values().stream().flatMap(answer -> Stream.ofNullable(answer.card())).toList();
     for (Card card : cards) {
@@ -157,7 +162,7 @@ final class Search {
       waitsFor = hasListened || hasFoundEnsemble ? whyNotJoined(round) : waitsFor;
       return Optional.empty();
     }
-    return found(round);
+    return found(round, withheld);
   }
 
   private Decision join(Card ready, List<Card> cards) {
@@ -223,7 +228,7 @@ final class Search {
     return card.hasNode() ? "it has data, but no majority" : "it is empty";
   }
 
-  private Optional<Decision> found(Map<Address, Answer> round) {
+  private Optional<Decision> found(Map<Address, Answer> round, @Nullable String withheld) {
     Set<Long> tokens = new HashSet<>(Set.of(token));
     List<String> obstacles = new ArrayList<>();
     for (Member other : others()) {
@@ -243,9 +248,12 @@ final class Search {
       waitsFor =
           "it has found no ensemble, and a new one needs all servers of the file ("
               + String.join("; ", obstacles)
-              + "). Start them, with the same server.N lines, and each with the myid of its line.";
+              + "). Start them, with the same server.N lines, and each with the myid of its line."
+              + (withheld == null ? "" : " " + withheld);
+    } else if (withheld != null) {
+      waitsFor = "it has found no ensemble, and all servers of the file are empty. " + withheld;
     }
-    return obstacles.isEmpty() && isRepeated
+    return obstacles.isEmpty() && isRepeated && withheld == null
         ? Optional.of(new Decision(self, listed, tokens, listed))
         : Optional.empty();
   }

@@ -41,7 +41,8 @@ public final class ClientPorts implements AutoCloseable {
   }
 
   static ClientPorts open(Shared server, @Nullable TlsOptions tls) throws IOException {
-    return open(server.settings(), tls, new ZooKeeperProtocol(server));
+    return open(
+        server.settings(), tls, new ZooKeeperProtocol(server, new Strangers(server.settings())));
   }
 
   /**
@@ -120,7 +121,8 @@ public final class ClientPorts implements AutoCloseable {
     }
   }
 
-  private record ZooKeeperProtocol(Shared server) implements ClientPort.Protocol {
+  private record ZooKeeperProtocol(Shared server, Strangers strangers)
+      implements ClientPort.Protocol {
 
     @Override
     public int maxConnections() {
@@ -133,6 +135,7 @@ public final class ClientPorts implements AutoCloseable {
           .pipeline()
           .addLast(
               new FrameDecoder(server.settings().maxRequestBytes()),
+              strangers.gate(),
               new Connection(client, server));
     }
   }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.CharMatcher;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import io.github.skywalker.examples.saber.config.AccessRules;
 import io.github.skywalker.examples.saber.config.Settings;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.examples.service.net.ClientPort;
@@ -41,6 +42,11 @@ final class CommandPort implements ClientPort.Protocol {
   interface Commands {
     List<String> names();
 
+    /** Returns the four-letter word of a command; the name itself if it has none. */
+    default String word(String name) {
+      return name;
+    }
+
     /** Runs a command. Returns nothing if no command has this name. */
     Optional<Map<String, @Nullable Object>> run(String name);
   }
@@ -53,13 +59,17 @@ final class CommandPort implements ClientPort.Protocol {
   private static final Gson JSON = new GsonBuilder().serializeNulls().setPrettyPrinting().create();
 
   private final Commands commands;
+  private final AccessRules access;
+  private final Strangers strangers;
 
   /** The setting {@code admin.commandURL}, with a slash at both ends. */
   private final String prefix;
 
-  private CommandPort(String commandUrl, Commands commands) {
+  CommandPort(Settings settings, Commands commands) {
+    this.access = settings.access();
+    this.strangers = new Strangers(settings);
     this.commands = commands;
-    this.prefix = SLASH.collapseFrom("/" + commandUrl + "/", '/');
+    this.prefix = SLASH.collapseFrom("/" + settings.commandUrl() + "/", '/');
   }
 
   /** Opens the port, if the settings ask for it. */
@@ -69,8 +79,7 @@ final class CommandPort implements ClientPort.Protocol {
       return Optional.empty();
     }
     try {
-      return Optional.of(
-          ClientPort.open(address, new CommandPort(settings.commandUrl(), commands), null));
+      return Optional.of(ClientPort.open(address, new CommandPort(settings, commands), null));
     } catch (IOException failure) {
       Throwable cause = failure.getCause();
       throw new IOException(
@@ -96,7 +105,7 @@ final class CommandPort implements ClientPort.Protocol {
         .addLast(new ReadTimeoutHandler(TIMEOUT_SECONDS), new HttpServerCodec(), new Handler());
   }
 
-  private FullHttpResponse answer(HttpRequest request) {
+  private FullHttpResponse answer(HttpRequest request, Channel caller) {
     if (request.decoderResult().isFailure()) {
       return error(HttpResponseStatus.BAD_REQUEST, "The request is not valid HTTP.");
     } else if (!request.method().equals(HttpMethod.GET)
@@ -108,6 +117,10 @@ final class CommandPort implements ClientPort.Protocol {
       return json(HttpResponseStatus.OK, Map.of("commands", commands.names()));
     }
     String name = path.startsWith(prefix) ? SLASH.trimFrom(path.substring(prefix.length())) : "";
+    String word = commands.word(name);
+    if (strangers.isStranger(caller) && !access.isPublic(word)) {
+      return error(HttpResponseStatus.FORBIDDEN, Strangers.refusalOf(word));
+    }
     return commands
         .run(name)
         .map(values -> json(HttpResponseStatus.OK, values))
@@ -142,7 +155,9 @@ final class CommandPort implements ClientPort.Protocol {
     protected void channelRead0(ChannelHandlerContext context, Object message) {
       if (message instanceof HttpRequest request && !hasAnswered) {
         hasAnswered = true;
-        context.writeAndFlush(answer(request)).addListener(ChannelFutureListener.CLOSE);
+        context
+            .writeAndFlush(answer(request, context.channel()))
+            .addListener(ChannelFutureListener.CLOSE);
       }
     }
 

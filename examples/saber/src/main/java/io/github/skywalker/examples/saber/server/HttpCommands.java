@@ -66,6 +66,17 @@ final class HttpCommands implements CommandPort.Commands {
   }
 
   @Override
+  public String word(String name) {
+    return commands.stream()
+        .map(Command::names)
+        .filter(names -> names.contains(name))
+        .flatMap(List::stream)
+        .filter(each -> each.length() == 4)
+        .findFirst()
+        .orElse(name);
+  }
+
+  @Override
   public Optional<Map<String, @Nullable Object>> run(String name) {
     return commands.stream().filter(each -> each.names().contains(name)).findFirst().map(this::run);
   }

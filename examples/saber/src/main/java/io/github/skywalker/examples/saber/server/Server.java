@@ -5,6 +5,7 @@ import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.TlsOptions;
+import io.github.skywalker.examples.saber.config.NetworkTrust;
 import io.github.skywalker.examples.saber.config.ServerLine;
 import io.github.skywalker.examples.saber.config.Settings;
 import io.github.skywalker.examples.saber.ensemble.Identity;
@@ -47,6 +48,7 @@ public final class Server implements AutoCloseable {
    */
   public static Server start(Settings settings, boolean joins, @Nullable TlsOptions tls)
       throws IOException {
+    NetworkTrust.check(settings, tls != null);
     Identity identity = Identity.read(settings).orElse(null);
     return start(settings, identity == null ? awaitIdentity(settings, joins, tls) : identity, tls);
   }
@@ -54,7 +56,7 @@ public final class Server implements AutoCloseable {
   @SuppressWarnings("try") // The ports only have to be open.
   private static Identity awaitIdentity(Settings settings, boolean joins, @Nullable TlsOptions tls)
       throws IOException {
-    DataPaths.create(settings.data()); // An unusable directory is reported before the wait.
+    DataPaths.createPrivate(settings.data()); // An unusable directory is reported before the wait.
     try (Lobby lobby = new Lobby(settings, joins, networkOptions(settings, tls).build())) {
       Optional<Identity> identity = lobby.tryToEnter();
       if (identity.isEmpty()) {
@@ -154,7 +156,10 @@ public final class Server implements AutoCloseable {
             .self(settings.self().member())
             .listen(settings.listen())
             .clusterName(settings.clusterName())
+            .trustedNetwork(settings.trust().isTrusted())
+            .tlsAllowPlain(settings.trust().allowsPlain())
             .dataDirectory(settings.data());
+    settings.trust().mayFound().ifPresent(options::mayFound);
     if (tls != null) {
       options.tls(tls.withCertifiedId(ServerLine::idOf));
     }

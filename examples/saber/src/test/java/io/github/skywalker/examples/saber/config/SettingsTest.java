@@ -50,10 +50,12 @@ class SettingsTest {
     Path jaas =
         Files.writeString(
             directory.resolve("jaas.conf"),
-            "\uFEFF// users\r\n"
-                + "Server {\r\n"
-                + " a.DigestLoginModule required user_ada=\"grün\";\r\n"
-                + "};\r\n");
+            """
+            \uFEFF// users\r
+            Server {\r
+             a.DigestLoginModule required user_ada="grün";\r
+            };\r
+            """);
     Settings settings = read("java.security.auth.login.config=" + jaas, UTF_8);
     assertEquals(Optional.of(Map.of("ada", "grün")), settings.access().saslPasswords());
   }

@@ -54,7 +54,7 @@ class SearchTest {
     for (int id = 1; id <= answers.length; id++) {
       round.put(Address.of(node(id)), answers[id - 1]);
     }
-    return search.decide(round, true).or(() -> search.decide(round, true));
+    return search.decide(round, true, null).or(() -> search.decide(round, true, null));
   }
 
   @Test
@@ -67,6 +67,19 @@ class SearchTest {
     assertFalse(rounds(third, empty(1, THREE), empty(1, THREE)).isPresent());
     assertTrue(third.waitsFor().contains("server 2 at host-2:2888: the server there has myid 1"));
     assertEquals(THREE, rounds(third, empty(1, THREE), empty(2, THREE)).orElseThrow().founders());
+  }
+
+  @Test
+  void emptyServersWithoutAPermissionWaitHoweverLongAllOthersAreSilent() {
+    Search third = search(3, THREE, false);
+    Map<Address, Answer> round =
+        Map.of(Address.of(node(1)), empty(1, THREE), Address.of(node(2)), empty(2, THREE));
+    for (int i = 0; i < 10; i++) {
+      assertFalse(third.decide(round, true, "Run init.").isPresent());
+    }
+    assertTrue(third.waitsFor().endsWith("are empty. Run init."), third.waitsFor());
+    assertFalse(third.mayBeMissed());
+    assertEquals(THREE, third.decide(round, true, null).orElseThrow().founders());
   }
 
   @Test
@@ -85,15 +98,15 @@ class SearchTest {
     Map<Address, Answer> round = new HashMap<>();
     round.put(Address.of(node(1)), empty(1, THREE));
     round.put(Address.of(node(2)), empty(2, THREE));
-    assertFalse(third.decide(round, true).isPresent());
+    assertFalse(third.decide(round, true, null).isPresent());
 
     Card restarted =
         new Card(Card.Phase.MAY_FOUND, 2, 99, THREE, List.of(), Set.of(), Set.of(), false);
     round.put(Address.of(node(2)), Answer.of(restarted));
-    assertFalse(third.decide(round, true).isPresent());
+    assertFalse(third.decide(round, true, null).isPresent());
     assertEquals(
         Set.of(1L, 99L, third.card().token()),
-        third.decide(round, true).orElseThrow().founderTokens());
+        third.decide(round, true, null).orElseThrow().founderTokens());
   }
 
   @Test
@@ -108,13 +121,13 @@ class SearchTest {
   @Test
   void aSingleServerListensBeforeItFoundsAndACallPreventsThat() {
     Search alone = search(1, nodes(1), false);
-    assertFalse(alone.decide(Map.of(), false).isPresent());
-    assertTrue(alone.decide(Map.of(), true).isPresent());
+    assertFalse(alone.decide(Map.of(), false, null).isPresent());
+    assertTrue(alone.decide(Map.of(), true, null).isPresent());
 
     Search called = search(1, nodes(1), false);
     called.called(node(4), Servers.drawNodeId(1, random));
     assertEquals(Set.of(Address.of(node(4))), called.addresses());
-    assertFalse(called.decide(Map.of(), true).isPresent());
+    assertFalse(called.decide(Map.of(), true, null).isPresent());
   }
 
   @Test
@@ -236,7 +249,7 @@ class SearchTest {
       Card.Phase phase = order.nextBoolean() ? Card.Phase.READY : Card.Phase.STARTED;
       node =
           search
-              .decide(round, true)
+              .decide(round, true, null)
               .map(
                   it ->
                       new Card(
