@@ -62,10 +62,12 @@ spec:
             - --address=$(POD).ledger.$(NAMESPACE).svc:7501
             - --zone=$(ZONE)
             - --join=ledger-0.ledger.$(NAMESPACE).svc:7501,ledger-1.ledger.$(NAMESPACE).svc:7501,ledger-2.ledger.$(NAMESPACE).svc:7501
-            - --join-only
+            - --tls=/etc/ledger
             - --data=/data/node
             - --admin-port=0.0.0.0:9001
-            - --admin-token-file=/etc/ledger/token
+            - --admin-token-file=/etc/ledger/admin-token
+            - --admin-read-token-file=/etc/ledger/read-token
+            - --admin-tls
             - --admin-host-names=ledger,ledger.$(NAMESPACE),ledger.$(NAMESPACE).svc,ledger.$(NAMESPACE).svc.cluster.local
           env:
             - name: POD
@@ -82,12 +84,12 @@ spec:
             - { name: nodes, containerPort: 7501 }
             - { name: admin, containerPort: 9001 }
           startupProbe:
-            httpGet: { path: /health/live, port: admin }
+            httpGet: { path: /health/live, port: admin, scheme: HTTPS }
             failureThreshold: 60
           livenessProbe:
-            httpGet: { path: /health/live, port: admin }
+            httpGet: { path: /health/live, port: admin, scheme: HTTPS }
           readinessProbe:
-            httpGet: { path: /health/ready, port: admin }
+            httpGet: { path: /health/ready, port: admin, scheme: HTTPS }
             periodSeconds: 5
           resources:
             requests: { cpu: 500m, memory: 1Gi }
@@ -99,11 +101,12 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp } # Native libraries are unpacked here.
-            - { name: token, mountPath: /etc/ledger, readOnly: true }
+            - { name: tls, mountPath: /etc/ledger, readOnly: true }
       volumes:
         - { name: tmp, emptyDir: {} }
-        - name: token
-          secret: { secretName: ledger-admin }
+        - name: tls
+          # examples/kubernetes/init creates it. The certificate also has the name of the cluster.
+          secret: { secretName: ledger-tls, defaultMode: 0440 }
   volumeClaimTemplates:
     - metadata:
         name: data

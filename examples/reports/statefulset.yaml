@@ -57,8 +57,11 @@ spec:
             - { name: SKYWALKER_JOIN, value: "reports-0.reports-peers:7001,reports-1.reports-peers:7001,reports-2.reports-peers:7001" }
             - { name: SKYWALKER_ADDRESS, value: "$(POD_NAME).reports-peers:7001" } # Other pods cannot resolve the short name.
             - { name: SKYWALKER_DATADIRECTORY, value: /data }
+            - { name: SKYWALKER_TLS_FOLDER, value: /etc/reports } # The certificate also has the name of the cluster.
             - { name: SKYWALKER_ADMIN_ADDRESS, value: "0.0.0.0:9001" }
-            - { name: SKYWALKER_ADMIN_TOKENFILE, value: /etc/reports/token }
+            - { name: SKYWALKER_ADMIN_TOKENFILE, value: /etc/reports/admin-token }
+            - { name: SKYWALKER_ADMIN_READTOKENFILE, value: /etc/reports/read-token }
+            - { name: SKYWALKER_ADMIN_TLS, value: "true" }
             - name: SKYWALKER_ADMIN_HOSTNAMES
               value: reports-peers,reports-peers.$(POD_NAMESPACE),reports-peers.$(POD_NAMESPACE).svc,reports-peers.$(POD_NAMESPACE).svc.cluster.local
             - { name: JDK_JAVA_OPTIONS, value: "-Dstore=http://reports-store:8080" } # See store.yaml.
@@ -70,23 +73,23 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
           readinessProbe:
-            httpGet: { path: /health/ready, port: 9001 }
+            httpGet: { path: /health/ready, port: 9001, scheme: HTTPS }
             periodSeconds: 2
           livenessProbe:
-            httpGet: { path: /health/live, port: 9001 }
+            httpGet: { path: /health/live, port: 9001, scheme: HTTPS }
             periodSeconds: 10
           startupProbe:
-            httpGet: { path: /health/live, port: 9001 }
+            httpGet: { path: /health/live, port: 9001, scheme: HTTPS }
             periodSeconds: 2
             failureThreshold: 150
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp } # Native libraries are unpacked here.
-            - { name: token, mountPath: /etc/reports, readOnly: true }
+            - { name: tls, mountPath: /etc/reports, readOnly: true }
       volumes:
         - { name: tmp, emptyDir: {} }
-        - name: token
-          secret: { secretName: reports-admin }
+        - name: tls
+          secret: { secretName: reports-tls, defaultMode: 0440 } # examples/kubernetes/init creates it.
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -66,6 +66,8 @@
         <include>examples/journey/src/**/DatabaseSimulationTest.java</include>
         <include>examples/journey/src/**/Pipeline.java</include>
         <include>examples/journey/src/**/Server.java</include>
+        <include>examples/kubernetes/certify</include>
+        <include>examples/kubernetes/init</include>
         <include>examples/kubernetes/roll</include>
         <include>examples/ledger/Containerfile</include>
         <include>examples/ledger/kubernetes.yaml</include>

@@ -1,8 +1,10 @@
 package io.github.skywalker.examples.kubernetes;
 
+import io.github.skywalker.util.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -157,9 +159,18 @@ final class Container {
             : directory.resolve(volume.text("name"));
     Files.createDirectories(source);
     if (volume.has("secret")) {
-      Json data = api.get("secrets", volume.text("secret.secretName")).at("data");
+      // As with a kubelet, the container waits for its Secret.
+      String name = volume.text("secret.secretName");
+      Await.slowly(300, "the Secret " + name)
+          .pollInterval(Duration.ofMillis(500))
+          .until(() -> api.list("secrets").stream().anyMatch(each -> each.name().equals(name)));
+      Json data = api.get("secrets", name).at("data");
       for (String key : data.element().getAsJsonObject().keySet()) {
         Files.write(source.resolve(key), Base64.getDecoder().decode(data.field(key).text()));
+        script.add(
+            "chgrp " + pod.number("spec.securityContext.fsGroup") + " " + source.resolve(key));
+        script.add(
+            "chmod %o %s".formatted(volume.number("secret.defaultMode"), source.resolve(key)));
       }
     }
     script.add("chgrp " + pod.number("spec.securityContext.fsGroup") + " " + source);

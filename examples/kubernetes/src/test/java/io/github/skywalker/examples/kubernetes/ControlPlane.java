@@ -36,6 +36,7 @@ final class ControlPlane {
     this.programs = programs;
     this.directory = Files.createDirectories(directory);
     writeCredentials();
+    Commands.writeTool(directory, "-Djdk.net.hosts.file=" + Kubelet.HOSTS);
     start(
         "etcd --listen-client-urls=http://127.0.0.1:2379 --listen-peer-urls=http://127.0.0.1:2380"
             + " --advertise-client-urls=http://127.0.0.1:2379");
@@ -104,7 +105,7 @@ final class ControlPlane {
   ProcessBuilder command(String line) {
     ProcessBuilder command = new ProcessBuilder(new ArrayList<>(List.of(line.split(" ", -1))));
     command.environment().clear();
-    command.environment().put("PATH", programs + ":/usr/bin:/bin");
+    command.environment().put("PATH", programs + ":" + directory + ":/usr/bin:/bin");
     command.environment().put("HOME", directory.toString());
     command.environment().put("KUBECONFIG", directory.resolve("config").toString());
     return command.directory(directory.toFile());

@@ -8,10 +8,9 @@ import io.github.skywalker.client.Client;
 import io.github.skywalker.coordination.Coordination;
 import io.github.skywalker.coordination.SharedMap;
 import io.github.skywalker.util.Await;
-import java.io.IOException;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
 /**
  * A client that writes all the time. Each write must succeed, and finds the effect of all earlier
@@ -35,8 +34,8 @@ final class Load {
   }
 
   /** Writes a new key each time, and reads an earlier one. */
-  static Load onMap(String nodes) throws IOException {
-    SharedMap map = Coordination.open(connect(nodes).group("coordination"), "load").map();
+  static Load onMap(Client client) {
+    SharedMap map = Coordination.open(client.group("coordination"), "load").map();
     return new Load(
         number -> {
           var unused = map.put("load/" + number, "value " + number).join();
@@ -48,15 +47,14 @@ final class Load {
   }
 
   /** Deposits 1 in an account of each tenant, and compares the balance with the count. */
-  static Load onLedger(String nodes, String... tenants) throws IOException {
-    Client client = connect(nodes);
+  static Load onLedger(Supplier<Client> client, String... tenants) {
     for (String tenant : tenants) {
-      assertEquals("alice 0", execute(client, tenant, "open alice"));
+      assertEquals("alice 0", execute(client.get(), tenant, "open alice"));
     }
     return new Load(
         number -> {
           for (String tenant : tenants) {
-            assertEquals("alice " + number, execute(client, tenant, "deposit alice 1"));
+            assertEquals("alice " + number, execute(client.get(), tenant, "deposit alice 1"));
           }
         });
   }
@@ -66,10 +64,6 @@ final class Load {
     return result.output() instanceof byte[] output
         ? new String(output, UTF_8).strip()
         : result.toString();
-  }
-
-  private static Client connect(String nodes) throws IOException {
-    return Client.builder(nodes).timeout(Duration.ofSeconds(30)).connect();
   }
 
   /** Waits for further writes, after a step of the test. */

@@ -1,12 +1,17 @@
 package io.github.skywalker.examples.kubernetes;
 
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
+import java.security.GeneralSecurityException;
 import java.time.Instant;
+import java.util.Locale;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
 
 /** One probe of a container, with its period, timeout and threshold. Thread: that of its pod. */
 final class Probe {
@@ -54,8 +59,14 @@ final class Probe {
         }
       }
       URI uri =
-          URI.create("http://" + address + ":" + port("httpGet") + settings.text("httpGet.path"));
-      HttpURLConnection call = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+          URI.create(
+              settings.text("httpGet.scheme").toLowerCase(Locale.ROOT)
+                  + "://"
+                  + address
+                  + ":"
+                  + port("httpGet")
+                  + settings.text("httpGet.path"));
+      HttpURLConnection call = open(uri);
       try {
         call.setConnectTimeout(millis);
         call.setReadTimeout(millis);
@@ -66,6 +77,21 @@ final class Probe {
     } catch (IOException unanswered) {
       return false;
     }
+  }
+
+  /** Like a kubelet, checks no certificate. */
+  static HttpURLConnection open(URI uri) throws IOException {
+    HttpURLConnection call = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+    if (call instanceof HttpsURLConnection secure) {
+      try {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
+        secure.setSSLSocketFactory(context.getSocketFactory());
+      } catch (GeneralSecurityException unusable) {
+        throw new AssertionError(unusable);
+      }
+    }
+    return call;
   }
 
   private int port(String action) {

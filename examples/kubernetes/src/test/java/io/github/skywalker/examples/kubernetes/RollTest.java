@@ -172,6 +172,12 @@ final class RollTest {
   }
 
   @Test
+  void anAdminPortWithHttpsNeedsNoOption() throws Exception {
+    adminPort = "https:db-0:9001";
+    assertEnds(start());
+  }
+
+  @Test
   void theOperatorCanIgnoreADispute() throws Exception {
     disputes = "1";
     assertEnds(start("--ignore-disputes"));

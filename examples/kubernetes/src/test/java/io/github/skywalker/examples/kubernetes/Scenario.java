@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.TlsOptions;
+import io.github.skywalker.client.Client;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.Jvm;
 import io.github.skywalker.util.Releases;
@@ -16,10 +18,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 
 /**
@@ -54,10 +60,14 @@ final class Scenario {
 
   private final String service;
 
+  /** The directory of the authority, which the script {@code certify} creates. */
+  private final Path tls;
+
   private Scenario(Path programs, Path directory, String app, String service) throws Exception {
     this.directory = directory;
     this.app = app;
     this.service = service;
+    this.tls = directory.resolve("tls");
     Container.createNetwork();
     this.api = new ControlPlane(programs, directory.resolve("control"));
     this.kubelet = new Kubelet(api, directory.resolve("pods"));
@@ -67,8 +77,6 @@ final class Scenario {
     addHost("b1", "b", 4);
     addHost("c1", "c", 4);
     addVolumes();
-    Path token = Files.writeString(directory.resolve("token"), "0123456789abcdef\n");
-    api.kubectl("create secret generic " + app + "-admin --from-file=token=" + token);
   }
 
   /**
@@ -163,7 +171,14 @@ final class Scenario {
 
   private void ledger() throws Exception {
     inBackground(kubelet::run);
-    api.apply(released(Releases.LAST_COMMIT, "ledger/kubernetes.yaml"));
+    // The manifest of the last release has no TLS, which this build allows only with two options.
+    Path token = Files.writeString(directory.resolve("token"), "0123456789abcdef\n");
+    api.kubectl("create secret generic ledger-admin --from-file=token=" + token);
+    api.apply(
+        withArguments(
+            released(Releases.LAST_COMMIT, "ledger/kubernetes.yaml"),
+            "--trusted-network",
+            "--cluster=skywalker"));
     await("skywalker init")
         .untilAsserted(() -> skywalker("init --admin=ledger-0.ledger.shop.svc:9001"));
     awaitPods(6);
@@ -173,8 +188,15 @@ final class Scenario {
     }
     skywalker("create-group acme ledger 3");
     skywalker("create-group globex ledger 3");
-    Load load = Load.onLedger("ledger:7501", "acme", "globex");
+    AtomicReference<Client> client = new AtomicReference<>(client("ledger:7501").connect());
+    Load load = Load.onLedger(client::get, "acme", "globex");
 
+    script("certify ledger --cluster=skywalker --dir=" + tls);
+    api.apply(withArguments(next("ledger/kubernetes.yaml"), "--tls-allow-plain"));
+    awaitRoll(startRoll(app), 6);
+    load.continuesAfter("the rollout that adds TLS");
+    client.set(certifiedClient("ledger:7501"));
+    load.continuesAfter("the change of the client");
     api.apply(next("ledger/kubernetes.yaml"));
     awaitRoll(startRoll(app), 6);
     load.continuesAfter("the rollout");
@@ -261,16 +283,40 @@ final class Scenario {
         variable, "            - { name: SKYWALKER_MAXCLIENTS, value: \"4\" }\n" + variable);
   }
 
-  /** Begins with a manifest of the last release. */
+  private static String withArguments(String manifest, String... arguments) {
+    String first = "            - server\n";
+    return manifest.replace(
+        first,
+        first
+            + Stream.of(arguments)
+                .map(each -> "            - " + each + "\n")
+                .collect(Collectors.joining()));
+  }
+
+  /** Runs the two commands of the manual. The test has no {@code kubectl port-forward}. */
   private Load startReports(String kind) throws Exception {
     inBackground(kubelet::run);
     api.kubectl("apply -f " + EXAMPLES.resolve("reports/store.yaml"));
-    api.apply(withClients(released(Releases.LAST_COMMIT, "reports/" + kind + ".yaml")));
+    api.apply(withClients(Files.readString(EXAMPLES.resolve("reports/" + kind + ".yaml"))));
+    script("init reports --admin=reports-peers:9001 --dir=" + tls);
     awaitPodsOnOwnHosts(3);
     skywalker("checkpoint"); // It needs the token.
-    Load load = Load.onMap("reports-peers:7001");
+    Load load = Load.onMap(certifiedClient("reports-peers:7001"));
     load.continuesAfter("the start");
     return load;
+  }
+
+  private void script(String line) throws IOException, InterruptedException {
+    note(Commands.run(api.command(EXAMPLES.resolve("kubernetes") + "/" + line)));
+  }
+
+  private static Client.Builder client(String nodes) {
+    return Client.builder(nodes).timeout(Duration.ofSeconds(30));
+  }
+
+  private Client certifiedClient(String nodes) throws IOException, InterruptedException {
+    skywalker("certificates --client=load --dir=" + tls);
+    return client(nodes).tls(TlsOptions.inFolder(tls.resolve("clients/load"))).connect();
   }
 
   private void assertJobsContinue() throws IOException {
@@ -320,17 +366,24 @@ final class Scenario {
             .options("-Djdk.net.hosts.file=" + Kubelet.HOSTS)
             .builder();
     tool.environment().put("SKYWALKER_ADMIN", service + ".shop.svc:9001");
-    tool.environment().put("SKYWALKER_ADMIN_TOKEN_FILE", directory.resolve("token").toString());
+    boolean hasTls = Files.exists(tls);
+    Path token = hasTls ? tls.resolve("admin-token") : directory.resolve("token");
+    tool.environment().put("SKYWALKER_ADMIN_TOKEN_FILE", token.toString());
+    if (hasTls) {
+      tool.environment().put("SKYWALKER_ADMIN_CA", tls.resolve("ca.pem").toString());
+    }
     Commands.run(tool);
     note("skywalker " + arguments);
   }
 
   private boolean lacksReplicas(String pod) throws IOException, InterruptedException {
     URI metrics =
-        URI.create("http://" + api.get("pods", pod).text("status.podIP") + ":9001/metrics");
-    URLConnection connection = metrics.toURL().openConnection();
+        URI.create("https://" + api.get("pods", pod).text("status.podIP") + ":9001/metrics");
+    URLConnection connection = Probe.open(metrics);
+    String token = api.get("secrets", app + "-read").at("data").field("read-token").text();
     connection.setRequestProperty(
-        "Authorization", "Bearer " + Files.readString(directory.resolve("token")).strip());
+        "Authorization",
+        "Bearer " + new String(Base64.getDecoder().decode(token), StandardCharsets.UTF_8).strip());
     try (InputStream page = connection.getInputStream()) {
       return new String(page.readAllBytes(), StandardCharsets.UTF_8)
           .lines()

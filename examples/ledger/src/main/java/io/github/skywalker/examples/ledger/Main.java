@@ -10,14 +10,17 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.client.Client;
 import io.github.skywalker.client.RemoteGroup;
 import io.github.skywalker.examples.service.cli.Program;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import picocli.CommandLine;
@@ -65,6 +68,27 @@ final class Main {
         defaultValue = "${env:LEDGER_NODES:-127.0.0.1:7501,127.0.0.1:7502,127.0.0.1:7503}",
         description = "some nodes; default: $LEDGER_NODES, or the nodes of \"ledger cluster\"")
     String nodes = "";
+
+    @Option(
+        names = "--tls",
+        paramLabel = "FOLDER",
+        defaultValue = "${env:LEDGER_TLS}",
+        description = "folder of a client from \"skywalker certificates\"; default: $LEDGER_TLS")
+    Optional<Path> tls = Optional.empty();
+
+    @Option(
+        names = "--cluster",
+        paramLabel = "NAME",
+        defaultValue = "${env:LEDGER_CLUSTER}",
+        description = "name of a cluster without TLS; default: $LEDGER_CLUSTER, or skywalker")
+    Optional<String> cluster = Optional.empty();
+
+    Client connect() throws IOException {
+      Client.Builder client = Client.builder(nodes);
+      tls.map(TlsOptions::inFolder).ifPresent(client::tls);
+      cluster.ifPresent(client::clusterName);
+      return client.connect();
+    }
   }
 
   @Command(
@@ -128,7 +152,7 @@ final class Main {
   }
 
   private int read(Tenant tenant, String failure, Consumer<Client> reader) throws IOException {
-    try (Client client = Client.connect(tenant.nodes)) {
+    try (Client client = tenant.connect()) {
       reader.accept(client);
       return 0;
     } catch (RefusedException refusal) {
@@ -181,7 +205,7 @@ final class Main {
   private int call(Tenant tenant, Change change) throws IOException {
     ProposeOptions how =
         ProposeOptions.DEFAULT.withRequiredVersion(Ledger.versionOf(change)).withTimeout(DEADLINE);
-    try (Client client = Client.connect(tenant.nodes)) {
+    try (Client client = tenant.connect()) {
       ProposeResult result = client.group(tenant.name).call(CODECS.command(change), how).join();
       if (result.output() instanceof byte[] output) {
         print(CODECS.result(output));

@@ -5,13 +5,16 @@ import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
 import io.github.skywalker.machine.rocksdb.RocksGroupType;
 import io.github.skywalker.paxos.DataPaths;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.paxos.admin.AdminOptions;
 import io.github.skywalker.paxos.tool.AdminFlags;
+import io.github.skywalker.paxos.tool.PortFlags;
 import io.github.skywalker.paxos.tool.ServerLifetime;
+import io.github.skywalker.paxos.tool.TlsFlags;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -30,7 +33,7 @@ import picocli.CommandLine.Option;
     description = "Runs one node.",
     footer = {
       "Example:",
-      "  ledger server --address db4:7501 --zone a --join db1:7501,db2:7501,db3:7501"
+      "  ledger server --address db4:7501 --zone a --join db1:7501,db2:7501,db3:7501 --tls tls"
     })
 final class ServerCommand implements Callable<Integer> {
   private static final int MAX_CLIENTS = 1_000;
@@ -57,6 +60,13 @@ final class ServerCommand implements Callable<Integer> {
       description = "founds a cluster only by \"skywalker init\", also on loopback")
   private boolean joinsOnly;
 
+  @Option(
+      names = "--cluster",
+      paramLabel = "NAME",
+      description =
+          "name of the cluster; default: that of the certificate, or skywalker on loopback")
+  private Optional<String> cluster = Optional.empty();
+
   @Option(names = "--data", paramLabel = "DIR", description = "default: ${DEFAULT-VALUE}")
   private Path data = Path.of("ledger-node");
 
@@ -72,13 +82,20 @@ final class ServerCommand implements Callable<Integer> {
 
   @Mixin private RolloutFlags rollout = new RolloutFlags();
 
+  @Mixin private TlsFlags tls = new TlsFlags();
+  @Mixin private PortFlags port = new PortFlags();
   @Mixin private AdminFlags admin = new AdminFlags();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     Address own = Address.parse(address);
-    Optional<AdminOptions> page = admin.options(own.host(), null).get();
-    NodeOptions.Builder options = tuning.nodeOptions().dataDirectory(data);
+    TlsOptions files = tls.options();
+    Optional<AdminOptions> page = admin.options(own.host(), files).get();
+    NodeOptions.Builder options = port.applyTo(tuning.nodeOptions()).dataDirectory(data);
+    cluster.ifPresent(options::clusterName);
+    if (files != null) {
+      options.tls(files);
+    }
     if (joinsOnly) {
       options.mayFound(false);
     }

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.yaml.snakeyaml.Yaml;
@@ -68,11 +69,21 @@ final class Manifest {
 
   String readinessProbe(String host) {
     Object probe = at(container, "readinessProbe.httpGet");
-    return "http://" + host + ":" + at(probe, "port") + at(probe, "path");
+    return at(probe, "scheme").toString().toLowerCase(Locale.ROOT)
+        + "://"
+        + host
+        + ":"
+        + at(probe, "port")
+        + at(probe, "path");
   }
 
   String mountPath() {
     return (String) at(((List<?>) at(container, "volumeMounts")).get(0), "mountPath");
+  }
+
+  String secretPath() {
+    List<?> mounts = (List<?>) at(container, "volumeMounts");
+    return (String) at(mounts.get(mounts.size() - 1), "mountPath");
   }
 
   /** Returns the environment variables of a pod. */

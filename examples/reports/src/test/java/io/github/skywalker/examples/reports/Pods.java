@@ -4,11 +4,13 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.client.Client;
 import io.github.skywalker.coordination.Coordination;
 import io.github.skywalker.coordination.SharedMap;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.Platform;
+import io.github.skywalker.util.SelfSigned;
 import io.github.skywalker.util.ServiceProcesses;
 import java.io.IOException;
 import java.net.URI;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Runs the executable jar as a {@link Manifest} says. Each pod gets a new loopback address and an
@@ -41,20 +44,25 @@ final class Pods implements AutoCloseable {
   private final Path directory;
   private final int storePort;
   private final String network = "127.77." + ProcessHandle.current().pid() % 250 + ".";
-  private final HttpClient http = HttpClient.newHttpClient();
+  private final SelfSigned secret;
+  private final HttpClient http;
 
   /** The names of the running pods, by their numbers. */
   private final SortedMap<Integer, String> names = new TreeMap<>();
 
   private int started;
 
-  Pods(Manifest manifest, Path directory, int storePort) throws IOException {
+  Pods(Manifest manifest, Path directory, int storePort) throws IOException, InterruptedException {
     assertTrue(Files.exists(JAR), "Build the jar first, with \"mvn package\"");
     assertTrue(manifest.publishesAllPods());
     Platform.assumeLoopbackAddress(network + 1);
     this.manifest = manifest;
     this.directory = directory;
     this.storePort = storePort;
+    String[] addresses =
+        IntStream.range(1, 255).mapToObj(pod -> network + pod).toArray(String[]::new);
+    this.secret = SelfSigned.write(directory.resolve("secret"), "reports-default", addresses);
+    this.http = secret.https();
     this.processes = new ServiceProcesses(pod -> directory.resolve(pod + ".log"));
   }
 
@@ -103,7 +111,10 @@ final class Pods implements AutoCloseable {
 
   /** Calls the map through the newest node. */
   <T> T withMap(Function<SharedMap, T> call) throws Exception {
-    try (Client client = Client.connect(network + names.lastKey() + ":" + manifest.peerPort());
+    try (Client client =
+            Client.builder(network + names.lastKey() + ":" + manifest.peerPort())
+                .tls(TlsOptions.inFolder(secret.folder()))
+                .connect();
         Coordination coordination = Coordination.open(client.group("coordination"), "test")) {
       return call.apply(coordination.map());
     }
@@ -130,13 +141,13 @@ final class Pods implements AutoCloseable {
     Map<String, String> variables = manifest.environment(name);
     // The pods share one computer, on which each would find the same address.
     variables.replace("SKYWALKER_ADDRESS", "", address + ":" + manifest.peerPort());
-    Path token = Files.writeString(directory.resolve("token-" + pod), "0123456789abcdef");
-    variables.replace("SKYWALKER_ADMIN_TOKENFILE", token.toString());
     variables.replaceAll(
         (variable, value) ->
             value.equals(manifest.mountPath())
                 ? directory.resolve("data-" + pod).toString()
-                : value.replace("0.0.0.0", address));
+                : value
+                    .replace("0.0.0.0", address)
+                    .replace(manifest.secretPath(), secret.folder().toString()));
     command.environment().putAll(variables);
     processes.start(pod, command);
   }
