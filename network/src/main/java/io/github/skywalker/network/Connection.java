@@ -13,6 +13,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -103,11 +104,7 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
    * @throws IllegalStateException if there is none yet
    */
   final Channel channel() {
-    Channel present = channel;
-    if (present == null) {
-      throw new IllegalStateException("There is no channel yet");
-    }
-    return present;
+    return Objects.requireNonNull(channel, "There is no channel yet");
   }
 
   final boolean isClosed() {
@@ -165,9 +162,7 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
     if (phase != Phase.CLOSED) {
       phase = Phase.CLOSED;
       reporter.refused(party(), lastMessage.getRefusalKind(), reason);
-      channel()
-          .writeAndFlush(Frames.of(channel().alloc(), lastMessage))
-          .addListener(ChannelFutureListener.CLOSE);
+      sendAndClose(lastMessage);
     }
   }
 
@@ -177,6 +172,17 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
     if (channel != null) {
       var unused = channel.close();
     }
+  }
+
+  final void send(Hello hello) {
+    var unused =
+        channel().writeAndFlush(Frames.of(channel().alloc(), hello), channel().voidPromise());
+  }
+
+  final void sendAndClose(Hello last) {
+    channel()
+        .writeAndFlush(Frames.of(channel().alloc(), last))
+        .addListener(ChannelFutureListener.CLOSE);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.github.skywalker.network;
 
 import io.github.skywalker.api.Member;
+import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.util.ExceptionText;
 import io.netty.channel.EventLoop;
@@ -16,7 +17,7 @@ record Connector(
     Transport transport,
     Resolver resolver,
     Endpoint node,
-    LinkLimits limits,
+    NodeOptions options,
     Network.Receiver receiver) {
 
   /** The part of an error message that names the system call and the number of the error. */

@@ -62,28 +62,24 @@ final class GuardedReceiver implements Receiver {
 
   @Override
   public void connected(Member peer, int boot) {
-    if (!closed) {
-      runSafely(() -> receiver.connected(peer, boot));
-    }
+    passEvent(() -> receiver.connected(peer, boot));
   }
 
   @Override
   public void disconnected(int node) {
-    if (!closed) {
-      runSafely(() -> receiver.disconnected(node));
-    }
+    passEvent(() -> receiver.disconnected(node));
   }
 
   @Override
   public void outgoingChanged(int node, boolean isOpen) {
-    if (!closed) {
-      runSafely(() -> receiver.outgoingChanged(node, isOpen));
-    }
+    passEvent(() -> receiver.outgoingChanged(node, isOpen));
   }
 
-  private static void runSafely(Runnable call) {
+  private void passEvent(Runnable call) {
     try {
-      call.run();
+      if (!closed) {
+        call.run();
+      }
     } catch (RuntimeException fault) {
       log.error("Handling a connection event failed. The network continues.", printable(fault));
     }

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Creates and checks the first message in each direction of a connection. */
-final class Handshake {
+record Handshake(Identity self, String clusterName, Admission admission) {
 
   private static final Logger log = LoggerFactory.getLogger(Handshake.class);
 
@@ -33,16 +33,6 @@ final class Handshake {
 
   static final int MAX_DATA_ID_BYTES = 64;
   static final int MAX_HOST_CHARACTERS = 255;
-
-  private final Identity self;
-  private final String clusterName;
-  private final Admission admission;
-
-  Handshake(Identity self, String clusterName, Admission admission) {
-    this.self = self;
-    this.clusterName = clusterName;
-    this.admission = admission;
-  }
 
   /**
    * Returns the handshake message with which this node begins a connection.

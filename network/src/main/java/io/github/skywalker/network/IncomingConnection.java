@@ -11,8 +11,8 @@ import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.proto.RefusalKind;
 import io.github.skywalker.util.NotInlined;
-import io.netty.channel.ChannelFutureListener;
 import java.net.InetSocketAddress;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -114,9 +114,7 @@ final class IncomingConnection extends Connection {
       // The card or the note is provided just after the network has started. The visitor asks
       // again.
       Hello later = Handshake.refusal(Verdict.refused(RefusalKind.OTHER_REASON, "it is starting"));
-      channel()
-          .writeAndFlush(Frames.of(channel().alloc(), later))
-          .addListener(ChannelFutureListener.CLOSE);
+      sendAndClose(later);
       return;
     }
     if (flaw != null || visitors == null || (hello.getClient() && !visitors.servesClients())) {
@@ -146,15 +144,8 @@ final class IncomingConnection extends Connection {
               : "";
       clients.add(channel(), this, name, certifiedName, visitors, () -> send(answer));
     } else {
-      channel()
-          .writeAndFlush(Frames.of(channel().alloc(), answer))
-          .addListener(ChannelFutureListener.CLOSE);
+      sendAndClose(answer);
     }
-  }
-
-  private void send(Hello answer) {
-    var unused =
-        channel().writeAndFlush(Frames.of(channel().alloc(), answer), channel().voidPromise());
   }
 
   /** Whether the visitor is a program with static groups. A managed node shows its own card. */
@@ -222,10 +213,6 @@ final class IncomingConnection extends Connection {
   }
 
   private Identity identity() {
-    Identity present = peer;
-    if (present == null) {
-      throw new IllegalStateException("No node has been admitted on this connection");
-    }
-    return present;
+    return Objects.requireNonNull(peer, "No node has been admitted on this connection");
   }
 }

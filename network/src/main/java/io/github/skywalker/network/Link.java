@@ -1,6 +1,7 @@
 package io.github.skywalker.network;
 
 import io.github.skywalker.api.Member;
+import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.util.NotInlined;
 import io.netty.buffer.ByteBuf;
@@ -37,6 +38,9 @@ final class Link {
   /** The time after which an attempt counts as hanging, so that another address is tried, too. */
   private static final long HANG_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+  /** The shortest pause between attempts to reach a peer that is no longer needed. */
+  private static final long RARE_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   private final Peer peer;
   private final PeerAddresses addresses;
   private final Lane lane;
@@ -44,7 +48,6 @@ final class Link {
   private final EventLoop loop;
   private final Outbox outbox;
   private final Backoff backoff;
-  private final long rarePauseNanos;
   private State state = State.RESTING;
 
   /** The connection that sends messages, or the main attempt to establish one. */
@@ -61,15 +64,14 @@ final class Link {
   private long openedNanos;
 
   Link(Peer peer, PeerAddresses addresses, Lane lane, Connector connector) {
-    LinkLimits limits = connector.limits();
+    NodeOptions options = connector.options();
     this.peer = peer;
     this.addresses = addresses;
     this.lane = lane;
     this.connector = connector;
     this.loop = connector.loop();
-    this.backoff = new Backoff(limits.reconnectNanos());
-    this.rarePauseNanos = limits.rarePauseNanos();
-    this.outbox = new Outbox(limits.maxOutgoingBytes(), limits.maxFrameBytes(), this::wake);
+    this.backoff = new Backoff(options.reconnectPeriod().toNanos());
+    this.outbox = new Outbox(options.maxOutgoingBytes(), options.maxFrameBytes(), this::wake);
     // The bulk lane connects when the first message is offered. The message waits in the outbox.
     outbox.accepting(lane == Lane.BULK);
   }
@@ -209,7 +211,7 @@ final class Link {
     if (peer.isDialledOften()) {
       retry = loop.schedule(this::connectNow, pause, TimeUnit.NANOSECONDS);
     } else if (lane == Lane.PROMPT) { // The bulk lane connects again after the prompt one.
-      retry = loop.schedule(this::connectNow, rarePauseNanos + pause, TimeUnit.NANOSECONDS);
+      retry = loop.schedule(this::connectNow, RARE_PAUSE_NANOS + pause, TimeUnit.NANOSECONDS);
     }
   }
 

@@ -41,9 +41,6 @@ public final class NettyNetwork implements Network {
 
   private static final int CLOSE_SECONDS = 2;
 
-  /** The shortest pause between attempts to connect to a former member. */
-  private static final int RARE_PAUSE_SECONDS = 60;
-
   private final Channel listening;
   private final Transport transport;
   private final ConnectionLoops loops;
@@ -75,13 +72,7 @@ public final class NettyNetwork implements Network {
     this.transport = transport;
     this.loops = node.loops();
     this.resolver = new Resolver("skywalker-resolver-" + self);
-    LinkLimits limits =
-        new LinkLimits(
-            options.maxFrameBytes(),
-            options.maxOutgoingBytes(),
-            options.reconnectPeriod().toNanos(),
-            TimeUnit.SECONDS.toNanos(RARE_PAUSE_SECONDS));
-    this.peers = new Peers(self, new Connector(transport, resolver, node, limits, this.receiver));
+    this.peers = new Peers(self, new Connector(transport, resolver, node, options, this.receiver));
     this.incomingConnections = new IncomingConnections(node, peers, this.receiver, options);
     this.dialer = new Dialer(transport, resolver, tls, options.clusterName(), node.timeouts());
     if (tls != null) {

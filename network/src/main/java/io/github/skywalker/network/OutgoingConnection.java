@@ -65,9 +65,7 @@ final class OutgoingConnection extends Connection {
       refused(flaw);
       return;
     }
-    Hello hello = handshake.introduction(lane, address, link.isLogged(address));
-    var unused =
-        channel().writeAndFlush(Frames.of(channel().alloc(), hello), channel().voidPromise());
+    send(handshake.introduction(lane, address, link.isLogged(address)));
   }
 
   @Override

@@ -3,14 +3,13 @@ package io.github.skywalker.network;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Network.AddressSource;
 import io.github.skywalker.util.NodeIds;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,9 +58,8 @@ final class Peers {
 
   /** Sets the members of all groups, with their addresses in the log. */
   void setMembers(Collection<Member> members) {
-    Map<Integer, List<Member>> byNode = new HashMap<>();
-    members.forEach(
-        member -> byNode.computeIfAbsent(member.nodeId(), none -> new ArrayList<>()).add(member));
+    Map<Integer, List<Member>> byNode =
+        members.stream().collect(Collectors.groupingBy(Member::nodeId));
     peers.forEach((node, peer) -> peer.setLogged(byNode.getOrDefault(node, List.of())));
     members.forEach(member -> know(member, AddressSource.LOG));
   }

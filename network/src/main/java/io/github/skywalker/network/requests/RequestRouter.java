@@ -191,13 +191,11 @@ public final class RequestRouter<T> {
 
   private CompletableFuture<List<NodeInfo>> askForNodes(
       GroupKey group, GroupRequest.Kind kind, Duration timeout) {
-    return ask(group, kind, 0, new byte[0], ReadConsistency.LINEARIZABLE, timeout)
-        .thenApply(NodeInfoCodec::read);
+    return ask(group, kind, 0, new byte[0], timeout).thenApply(NodeInfoCodec::read);
   }
 
   public CompletableFuture<Integer> version(GroupKey group, int machine, Duration timeout) {
-    ReadConsistency consistency = ReadConsistency.LINEARIZABLE;
-    return ask(group, GroupRequest.Kind.VERSION, machine, new byte[0], consistency, timeout)
+    return ask(group, GroupRequest.Kind.VERSION, machine, new byte[0], timeout)
         .thenApply(answer -> ByteBuffer.wrap(answer).getInt());
   }
 
@@ -211,7 +209,8 @@ public final class RequestRouter<T> {
    */
   public CompletableFuture<byte[]> callFeed(
       GroupKey group, byte[] call, ReadConsistency consistency, Duration timeout) {
-    return ask(group, GroupRequest.Kind.FEED_CALL, 0, call, consistency, timeout);
+    return ask(
+        newQuery(group, GroupRequest.Kind.FEED_CALL, 0, call, consistency, timeout, () -> {}));
   }
 
   /**
@@ -268,13 +267,8 @@ public final class RequestRouter<T> {
   }
 
   private CompletableFuture<Integer> send(CreateGroup create, Duration timeout) {
-    return ask(
-            GroupKey.of(Catalog.GROUP),
-            GroupRequest.Kind.CREATE_GROUP,
-            0,
-            create.toByteArray(),
-            ReadConsistency.LINEARIZABLE,
-            timeout)
+    GroupKey catalog = GroupKey.of(Catalog.GROUP);
+    return ask(catalog, GroupRequest.Kind.CREATE_GROUP, 0, create.toByteArray(), timeout)
         .thenApply(
             answer -> {
               int id = ByteBuffer.wrap(answer).getInt();
@@ -296,13 +290,9 @@ public final class RequestRouter<T> {
   }
 
   private CompletableFuture<byte[]> ask(
-      GroupKey group,
-      GroupRequest.Kind kind,
-      int machine,
-      byte[] question,
-      ReadConsistency consistency,
-      Duration timeout) {
-    return ask(newQuery(group, kind, machine, question, consistency, timeout, () -> {}));
+      GroupKey group, GroupRequest.Kind kind, int machine, byte[] question, Duration timeout) {
+    return ask(
+        newQuery(group, kind, machine, question, ReadConsistency.LINEARIZABLE, timeout, () -> {}));
   }
 
   private CompletableFuture<byte[]> ask(Query query) {
