@@ -166,7 +166,7 @@ public record BackupManifest(
     }
     return new BackupManifest(
         value(head, "id"),
-        unescape(value(head, "cluster")),
+        value(head, "cluster").translateEscapes(),
         Instant.parse(value(head, "began")),
         Instant.parse(value(head, "ended")),
         groups,
@@ -211,19 +211,6 @@ public record BackupManifest(
   /** Writes a name in one line. */
   private static String escape(String name) {
     return name.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
-  }
-
-  private static String unescape(String line) {
-    StringBuilder name = new StringBuilder();
-    for (int i = 0; i < line.length(); i++) {
-      char next = line.charAt(i);
-      if (next == '\\' && i + 1 < line.length()) {
-        i++;
-        next = line.charAt(i) == 'n' ? '\n' : line.charAt(i) == 'r' ? '\r' : line.charAt(i);
-      }
-      name.append(next);
-    }
-    return name.toString();
   }
 
   private static String hex(int checksum) {

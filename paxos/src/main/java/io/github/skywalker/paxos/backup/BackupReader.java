@@ -11,14 +11,13 @@ import io.github.skywalker.storage.disk.DamagedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 
 /** Reads and verifies the directory of a backup. */
-final class BackupReader implements SavedGroups {
+final class BackupReader {
 
   private final Path directory;
   private final BackupManifest manifest;
@@ -53,23 +52,16 @@ final class BackupReader implements SavedGroups {
     return manifest.isManaged() ? CatalogImages.staticGroups(catalog()) : id -> true;
   }
 
-  @Override
-  public String clusterName() {
-    return manifest.clusterName();
-  }
-
-  @Override
-  public List<Integer> ids() {
+  List<Integer> ids() {
     return manifest.groups().stream().map(BackupManifest.Group::id).toList();
   }
 
-  @Override
-  public Collection<Integer> omitted() {
-    return manifest.omittedGroups();
+  SavedGroups groups() {
+    return new SavedGroups(
+        manifest.clusterName(), ids(), manifest.omittedGroups(), this::read, this::pathsOf);
   }
 
-  @Override
-  public List<Path> pathsOf(Set<Integer> groups) {
+  private List<Path> pathsOf(Set<Integer> groups) {
     List<Path> paths = new ArrayList<>(List.of(Path.of(BackupManifest.FILE)));
     if (manifest.isManaged()) {
       paths.add(GroupCheckpoints.relativeDirectory(Catalog.GROUP));
@@ -80,8 +72,7 @@ final class BackupReader implements SavedGroups {
     return paths;
   }
 
-  @Override
-  public SavedCluster read(IntPredicate wanted) throws IOException {
+  SavedCluster read(IntPredicate wanted) throws IOException {
     List<SavedGroup> groups = new ArrayList<>();
     int highestBoot = 0;
     for (BackupManifest.Group each : manifest.groups()) {

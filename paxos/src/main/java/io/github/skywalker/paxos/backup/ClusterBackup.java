@@ -4,10 +4,10 @@ import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
-import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.managed.catalog.CatalogImages;
+import io.github.skywalker.paxos.operations.LayoutRows;
 import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.storage.disk.DurableFiles;
 import java.io.IOException;
@@ -142,12 +142,7 @@ public final class ClusterBackup {
    * BackupSource#isManaged}.
    */
   public static boolean isManaged(Node node) {
-    try {
-      var unused = node.control().catalog();
-      return true;
-    } catch (NodeException isStatic) {
-      return false;
-    }
+    return LayoutRows.catalogOf(node).isPresent();
   }
 
   /**

@@ -146,7 +146,7 @@ public final class ManagedRestore {
     }
   }
 
-  private final SavedGroups reader;
+  private final SavedGroups source;
   private final List<Host> hosts;
   private final String clusterId;
   private final Map<Address, Member> nodes = new LinkedHashMap<>();
@@ -163,14 +163,14 @@ public final class ManagedRestore {
    * @param givenIds the ids of the nodes; those of missing addresses follow from the cluster's id
    */
   ManagedRestore(
-      SavedGroups reader,
+      SavedGroups source,
       CatalogImage former,
       List<Host> hosts,
       String clusterId,
       Map<Address, Integer> givenIds) {
-    this.reader = reader;
+    this.source = source;
     this.hosts = ordered(hosts);
-    this.clusterName = reader.clusterName();
+    this.clusterName = source.clusterName();
     this.clusterId = clusterId;
     List<PlacedNode> placed = new ArrayList<>();
     Set<Integer> ids = new HashSet<>();
@@ -188,12 +188,11 @@ public final class ManagedRestore {
               .setWitness(host.isWitness())
               .build());
     }
-    List<Integer> saved = reader.ids();
-    Collection<Integer> omitted = reader.omitted();
+    List<Integer> saved = source.ids();
     this.catalog = CatalogImages.restored(former, new HashSet<>(saved), placed);
     this.staticGroups = saved.stream().filter(CatalogImages.staticGroups(former)::test).toList();
     former.getGroupsList().stream()
-        .filter(row -> omitted.contains(row.getId()))
+        .filter(row -> source.omitted().contains(row.getId()))
         .forEach(row -> missing.add(row.getName()));
   }
 
@@ -285,7 +284,7 @@ public final class ManagedRestore {
                 .toList();
     String clusterId =
         random + CatalogImages.clusterId(input.getBytes(UTF_8)).substring(RANDOM_DIGITS);
-    return new ManagedRestore(reader, former, hosts, clusterId, Map.of());
+    return new ManagedRestore(reader.groups(), former, hosts, clusterId, Map.of());
   }
 
   private static List<Host> ordered(Collection<Host> nodes) {
@@ -373,7 +372,7 @@ public final class ManagedRestore {
    * @throws IllegalArgumentException if the address is not that of a node
    */
   public List<Path> pathsFor(Address node) {
-    return reader.pathsOf(groupsOf(node));
+    return source.paths().apply(groupsOf(node));
   }
 
   /**
@@ -396,7 +395,7 @@ public final class ManagedRestore {
               + ". Use another backup, or call acceptMissingGroups.");
     }
     Set<Integer> share = groupsOf(address);
-    SavedCluster saved = reader.read(share::contains);
+    SavedCluster saved = source.reader().read(share::contains);
     SortedMap<Integer, Member> byId =
         new TreeMap<>(Maps.uniqueIndex(nodes.values(), Member::nodeId));
     Map<Integer, CatalogGroup> rows =

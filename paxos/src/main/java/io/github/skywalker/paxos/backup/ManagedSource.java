@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Sets;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Member;
@@ -25,7 +26,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /**
@@ -170,7 +170,7 @@ public final class ManagedSource implements Closeable {
         members.stream().collect(Collectors.toMap(Address::of, Member::nodeId, Math::min));
     String input = saved.id() + '\n' + clusterName + '\n' + members;
     return new ManagedRestore(
-            new Content(),
+            content(),
             catalog,
             members.stream()
                 .map(each -> new ManagedRestore.Host(Address.of(each), "default", false))
@@ -184,33 +184,15 @@ public final class ManagedSource implements Closeable {
    * A new node may have the id of a former one, and get any group later. So each part has the
    * highest boot count of all groups.
    */
-  private final class Content implements SavedGroups {
-    @Override
-    public String clusterName() {
-      return saved.clusterName();
-    }
-
-    @Override
-    public List<Integer> ids() {
-      return saved.groups().stream().map(SavedGroup::id).toList();
-    }
-
-    @Override
-    public Collection<Integer> omitted() {
-      Set<Integer> missing = managedBy(catalog);
-      ids().forEach(missing::remove);
-      return missing;
-    }
-
-    @Override
-    public SavedCluster read(IntPredicate wanted) {
-      return saved.with(saved.groups().stream().filter(group -> wanted.test(group.id())).toList());
-    }
-
-    @Override
-    public List<Path> pathsOf(Set<Integer> share) {
-      return List.of(Path.of("."));
-    }
+  private SavedGroups content() {
+    List<Integer> present = saved.groups().stream().map(SavedGroup::id).toList();
+    return new SavedGroups(
+        saved.clusterName(),
+        present,
+        Sets.difference(managedBy(catalog), Set.copyOf(present)),
+        wanted ->
+            saved.with(saved.groups().stream().filter(group -> wanted.test(group.id())).toList()),
+        share -> List.of(Path.of(".")));
   }
 
   /** Closes the data directories of the remaining nodes. */

@@ -30,41 +30,26 @@ import org.jspecify.annotations.Nullable;
  * So a founding member with an empty directory, or with one from another backup, is refused.
  *
  * <p>{@code node.meta} is written last, because a directory without it cannot be used.
+ *
+ * @param isWitness whether the node is a witness, which gets no state of machines
+ * @param nodes all nodes of the new cluster, ordered by id
+ * @param founders returns the founding members of a group
  */
-final class NodeWriter {
+record NodeWriter(
+    SavedCluster saved,
+    boolean isWitness,
+    String clusterName,
+    List<Member> nodes,
+    IntFunction<Membership> founders,
+    Consumer<BackupProgress> progress) {
 
   /** The default of {@code NodeOptions.segmentBytes}. */
   private static final int SEGMENT_BYTES = 64 << 20;
 
   private static final int DATA_ID_BYTES = 16;
 
-  private final SavedCluster saved;
-  private final boolean isWitness;
-  private final String clusterName;
-  private final List<Member> nodes;
-  private final IntFunction<Membership> founders;
-  private final Consumer<BackupProgress> progress;
-
-  /**
-   * Creates the writer of one directory.
-   *
-   * @param isWitness whether the node is a witness, which gets no state of machines
-   * @param nodes all nodes of the new cluster, ordered by id
-   * @param founders returns the founding members of a group
-   */
-  NodeWriter(
-      SavedCluster saved,
-      boolean isWitness,
-      String clusterName,
-      List<Member> nodes,
-      IntFunction<Membership> founders,
-      Consumer<BackupProgress> progress) {
-    this.saved = isWitness ? saved.withoutMachines() : saved;
-    this.isWitness = isWitness;
-    this.clusterName = clusterName;
-    this.nodes = nodes;
-    this.founders = founders;
-    this.progress = progress;
+  NodeWriter {
+    saved = isWitness ? saved.withoutMachines() : saved;
   }
 
   /**

@@ -5,23 +5,26 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 
-/** The groups that a {@link ManagedRestore} distributes over its nodes. */
-interface SavedGroups {
+/**
+ * The groups that a {@link ManagedRestore} distributes over its nodes.
+ *
+ * @param clusterName the name of the former cluster
+ * @param ids the groups whose state is present
+ * @param omitted the groups whose state is missing
+ * @param paths returns the paths that are necessary to read some groups, relative to the source
+ */
+record SavedGroups(
+    String clusterName,
+    List<Integer> ids,
+    Collection<Integer> omitted,
+    Reader reader,
+    Function<Set<Integer>, List<Path>> paths) {
 
-  /** Returns the name of the former cluster. */
-  String clusterName();
-
-  /** Returns the ids of the groups whose state is present. */
-  List<Integer> ids();
-
-  /** Returns the ids of the groups whose state is missing. */
-  Collection<Integer> omitted();
-
-  /** Reads some groups, and compares all their files with their checksums. */
-  SavedCluster read(IntPredicate wanted) throws IOException;
-
-  /** Returns the paths that are necessary to read some groups, relative to the source. */
-  List<Path> pathsOf(Set<Integer> groups);
+  interface Reader {
+    /** Reads some groups, and compares all their files with their checksums. */
+    SavedCluster read(IntPredicate wanted) throws IOException;
+  }
 }

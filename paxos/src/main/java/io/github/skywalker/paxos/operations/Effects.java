@@ -90,13 +90,18 @@ final class Effects {
     return all;
   }
 
+  /** Returns the report of each group that is open on a node. */
+  static List<GroupReport> reports(Node node) {
+    return ofEachGroup(node, group -> LocalReplica.of(node, group).report());
+  }
+
   static List<Row> groups(Node node) {
     Map<Integer, String> problems = new HashMap<>();
     for (Health.Problem problem : node.health().problems()) {
       problem.groups().forEach(group -> problems.put(group, problem.reason()));
     }
     List<Row> rows = new ArrayList<>();
-    for (GroupReport report : ofEachGroup(node, its -> LocalReplica.of(node, its).report())) {
+    for (GroupReport report : reports(node)) {
       int group = report.group();
       Row row = new Row().with("group", group);
       report.master().ifPresent(master -> row.with("master", master.member().nodeId()));
@@ -127,6 +132,19 @@ final class Effects {
             .with("pending", report.pendingProposals())
             .with("libraryVersion", report.libraryVersion());
     report.master().ifPresent(master -> row.with("master", master.member().nodeId()));
+    addFetch(row, report);
+    report.haltReason().ifPresent(reason -> row.with("halted", reason));
+    return row;
+  }
+
+  static List<Row> fetches(Node node) {
+    return reports(node).stream()
+        .filter(report -> report.fetching().isPresent())
+        .map(report -> addFetch(of(node).with("group", report.group()), report))
+        .toList();
+  }
+
+  private static Row addFetch(Row row, GroupReport report) {
     report
         .fetching()
         .ifPresent(
@@ -134,25 +152,7 @@ final class Effects {
                 row.with("fetchingFrom", fetching.fromNode())
                     .with("fetchedBytes", fetching.doneBytes())
                     .with("totalBytes", fetching.totalBytes()));
-    report.haltReason().ifPresent(reason -> row.with("halted", reason));
     return row;
-  }
-
-  static List<Row> fetches(Node node) {
-    List<Row> rows = new ArrayList<>();
-    for (GroupReport report : ofEachGroup(node, its -> LocalReplica.of(node, its).report())) {
-      report
-          .fetching()
-          .ifPresent(
-              fetching ->
-                  rows.add(
-                      of(node)
-                          .with("group", report.group())
-                          .with("fetchingFrom", fetching.fromNode())
-                          .with("fetchedBytes", fetching.doneBytes())
-                          .with("totalBytes", fetching.totalBytes())));
-    }
-    return rows;
   }
 
   static Row formats(Node node, Formats formats) {
@@ -215,7 +215,7 @@ final class Effects {
         .thenCompose(
             results -> {
               List<Row> rows = changes(results, Row::new);
-              if (LayoutRows.of(node).isEmpty()) {
+              if (LayoutRows.catalogOf(node).isEmpty()) {
                 return CompletableFuture.completedFuture(rows);
               }
               if (rows.isEmpty()) {

@@ -42,9 +42,8 @@ public final class Names {
   }
 
   private static void requireShardsAllowed(Operation operation, Node node, String word) {
-    ShardUse use = operation.shardUse();
-    if (use.kind() == ShardUse.Kind.REFUSED) {
-      ShardRequests.refusal(node, word, '"' + operation.name() + '"', use.refusal())
+    if (operation.shardUse() == ShardUse.REFUSED) {
+      ShardRequests.refusal(node, word, '"' + operation.name() + '"', operation.whyOneGroup())
           .ifPresent(
               refusal -> {
                 throw refusal;
@@ -140,9 +139,7 @@ public final class Names {
   private static Stream<Member> knownNodes(Node node) {
     return Stream.concat(
         node.control().nodes().stream(),
-        Stream.of(node.control().catalog())
-            .flatMap(catalog -> catalog.overview().nodes().stream())
-            .map(Layout.Host::member));
+        node.control().catalog().overview().nodes().stream().map(Layout.Host::member));
   }
 
   /** Returns the arguments of a request for the log, with names and addresses. */

@@ -34,7 +34,8 @@ public final class Operation {
   private List<String> aliases = List.of();
   private List<Parameter> parameters = List.of();
   private Scope scope = Scope.ANY_NODE;
-  private ShardUse shardUse = ShardUse.UNSTATED;
+  private ShardUse shardUse = ShardUse.REFUSED;
+  private String whyOneGroup = "it concerns one group";
   private String warning = "";
   private boolean needsCatalog;
   private boolean needsFullNode;
@@ -90,18 +91,24 @@ public final class Operation {
   }
 
   Operation refusesShards(String because) {
-    return withShards(ShardUse.refused(because));
+    whyOneGroup = because;
+    return this;
   }
 
   /**
    * Whether a conflict means that the operation does not apply to a group, which callers must know.
    */
   public boolean mayNotApply() {
-    return shardUse.kind() == ShardUse.Kind.WHERE_IT_APPLIES;
+    return shardUse == ShardUse.WHERE_IT_APPLIES;
   }
 
   ShardUse shardUse() {
     return shardUse;
+  }
+
+  /** Returns why an operation that refuses shards needs a single group. */
+  String whyOneGroup() {
+    return whyOneGroup;
   }
 
   Operation runsOn(Scope nodes) {

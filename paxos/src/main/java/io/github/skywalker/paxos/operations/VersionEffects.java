@@ -2,7 +2,6 @@ package io.github.skywalker.paxos.operations;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupReport;
-import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,8 +66,7 @@ final class VersionEffects {
     int self = node.self().nodeId();
     List<Integer> groups = new ArrayList<>();
     IntPredicate isWanted = selection(node, request);
-    for (GroupReport report :
-        Effects.ofEachGroup(node, its -> LocalReplica.of(node, its).report())) {
+    for (GroupReport report : Effects.reports(node)) {
       if (isWanted.test(report.group()) && report.membership().contains(self)) {
         groups.add(report.group());
       }
