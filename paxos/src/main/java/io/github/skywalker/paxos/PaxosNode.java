@@ -32,7 +32,6 @@ import io.github.skywalker.paxos.managed.ManagedNode;
 import io.github.skywalker.paxos.managed.RoutedCalls;
 import io.github.skywalker.paxos.node.GroupRegistry;
 import io.github.skywalker.paxos.node.ManagedRegistry;
-import io.github.skywalker.paxos.node.MessageRouter;
 import io.github.skywalker.paxos.node.NodeAccess;
 import io.github.skywalker.paxos.node.NodeGroups;
 import io.github.skywalker.paxos.node.NodePeers;
@@ -42,16 +41,14 @@ import io.github.skywalker.paxos.node.PortCheck;
 import io.github.skywalker.paxos.node.calls.BackupCalls;
 import io.github.skywalker.paxos.node.calls.LocalControl;
 import io.github.skywalker.paxos.node.calls.RemoteControl;
+import io.github.skywalker.paxos.node.calls.ReplicaCalls;
 import io.github.skywalker.paxos.node.peers.AddressWarnings;
-import io.github.skywalker.paxos.node.peers.PeerAdmission;
 import io.github.skywalker.paxos.runtime.GuardedControl;
 import io.github.skywalker.paxos.runtime.MachineLife;
-import io.github.skywalker.paxos.runtime.Mailbox;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.SystemWorld;
 import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.proto.Envelope.MessageCase;
-import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.MemoryAlarm;
@@ -93,12 +90,8 @@ public final class PaxosNode implements Node {
   private static final Duration OUT_OF_MEMORY_TIMEOUT = Duration.ofSeconds(2);
 
   private final NodeOptions options;
-  private final NodeResources resources;
-  private final NodePeers peers;
   private final NodeGroups nodeGroups;
   private final NodeShutdown shutdown;
-  private final GroupRegistry groups;
-  private final LocalControl local;
   private final ClusterControl control;
   private final RoutedFeeds feeds;
 
@@ -107,6 +100,11 @@ public final class PaxosNode implements Node {
 
   /** Stops the node when the JVM has run out of memory; null in simulations. */
   private volatile @Nullable MemoryAlarm memoryAlarm;
+
+  // The tests of this package use these parts.
+  final NodeResources resources;
+  final NodePeers peers;
+  final GroupRegistry groups;
 
   /** Whether the lack of memory was logged. Thread: memory alarm. */
   private boolean outOfMemoryLogged;
@@ -228,7 +226,7 @@ public final class PaxosNode implements Node {
     this.groups = nodeGroups.registry;
     BackupCalls backups = new BackupCalls(this, resources, peers);
     this.managed = options.managed().isPresent() ? startManaged(backups) : null;
-    this.local = new LocalControl(this, resources, peers, nodeGroups, managed);
+    LocalControl local = new LocalControl(this, resources, peers, nodeGroups, managed);
     this.feeds =
         managed != null
             ? managed.requests().feeds()
@@ -240,18 +238,15 @@ public final class PaxosNode implements Node {
             this,
             local,
             new NodeReporter(
-                options.self(),
+                resources,
                 open.readOnly(),
                 nodeGroups.monitors.health,
                 this::statistics,
-                options.storage() == NodeOptions.Storage.MEMORY ? null : options.dataDirectory(),
-                groups::isClosed,
-                resources),
-            nodeGroups.monitors.replicas,
-            peers.directory::nodes,
+                groups::isClosed),
+            resources,
             peers,
-            nodeGroups.balancer,
-            resources);
+            nodeGroups,
+            managed);
     this.control = GuardedControl.of(remote, resources.loops().callbacks());
     peers.router.handle(
         (node, boot, message) -> {
@@ -288,13 +283,13 @@ public final class PaxosNode implements Node {
             nodeGroups::informedPeers,
             nodeGroups.balancer::prefer);
     peers.router.handle(
-        (node, boot, message) -> layer.messages().receivedFromNode(node, message),
+        (node, boot, message) -> layer.receivedFromNode(node, message),
         MessageCase.REQUESTS,
         MessageCase.REPLIES,
         MessageCase.SURVEY,
         MessageCase.SURVEY_ANSWER);
-    peers.router.listen(peer -> {}, layer.messages()::disconnected);
-    peers.admission.serve(layer.messages());
+    peers.router.listen(peer -> {}, layer::disconnected);
+    peers.admission.serve(layer);
     nodeGroups.monitors.health.setManaged(layer.health());
     layer.start();
     return layer;
@@ -303,36 +298,6 @@ public final class PaxosNode implements Node {
   @Override
   public Formats formats() {
     return peers.formatUpgrade.formats();
-  }
-
-  /* Access for the tests of this package. */
-
-  /** Returns a group; throws if it is not open. */
-  Group find(int group) {
-    return groups.find(group);
-  }
-
-  /** Returns the log of all groups. */
-  LogStore log() {
-    return resources.storage().log();
-  }
-
-  MessageRouter router() {
-    return peers.router;
-  }
-
-  PeerAdmission peerAdmission() {
-    return peers.admission;
-  }
-
-  /** Returns whether a node has reported to this one that it votes in a group. For tests. */
-  boolean hearsVote(int node, int group) {
-    return peers.facts.find(node, group).votes();
-  }
-
-  /** Returns the mailbox for messages to a group. */
-  Mailbox mailboxOf(int group) {
-    return resources.loops().mailboxOf(group);
   }
 
   /* Requests of users. */
@@ -349,7 +314,9 @@ public final class PaxosNode implements Node {
 
   @Override
   public Optional<LocalReplica> replica(int group) {
-    return groups.get(group) == null ? Optional.empty() : Optional.of(local.replica(group));
+    return groups.get(group) == null
+        ? Optional.empty()
+        : Optional.of(new ReplicaCalls(group, groups, peers, managed));
   }
 
   @Override

@@ -213,7 +213,7 @@ final class BadPeersTest {
       }
       stranger.say(MessageCodec.write(77, new Message.Learn(1)));
       awaitRefused(NOBODY, "group 77 is not open on this node");
-      Mailbox mailbox = ((PaxosNode) cluster.node(1)).mailboxOf(0);
+      Mailbox mailbox = ((PaxosNode) cluster.node(1)).resources.loops().mailboxOf(0);
       long waiting = mailbox.waitingBytes();
       assertTrue(waiting <= MAX_INCOMING, () -> waiting + " bytes wait");
       // Rule Q8: the heartbeats of the members still find room.

@@ -32,7 +32,7 @@ final class ControlRestartTest {
       CompletableFuture<NodeReport> report = askSecondNode(cluster, "");
       await(() -> answers.size() == 2);
       PaxosNode first = cluster.inside(1);
-      answers.forEach(answer -> first.router().received(2, 1, answer));
+      answers.forEach(answer -> first.peers.router.received(2, 1, answer));
 
       assertEquals(1, report.get().foundGroups());
     }

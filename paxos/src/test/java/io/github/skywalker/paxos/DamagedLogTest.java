@@ -205,7 +205,7 @@ final class DamagedLogTest {
   }
 
   private LogStore log() {
-    return TestBed.current().inside(cluster.node(victim)).log();
+    return TestBed.current().inside(cluster.node(victim)).resources.storage().log();
   }
 
   /** Their records show that the earlier values are chosen. */

@@ -244,7 +244,7 @@ final class FaultyCounters implements AutoCloseable {
     Wait.seconds(30).until(() -> cluster.catalog(0).layout().nodes().size() > place);
     for (int old = 0; old < 3; old++) {
       PaxosNode node = TestBed.current().inside(cluster.node(old));
-      Wait.seconds(30).until(() -> node.hearsVote(cluster.id(place), Catalog.GROUP));
+      Wait.seconds(30).until(() -> node.peers.facts.find(cluster.id(place), Catalog.GROUP).votes());
     }
   }
 

@@ -96,7 +96,7 @@ final class LostFounderTest {
       cluster.start(3);
       cluster.catchUp(3);
       // It can learn from one founder, and would take the other one for new.
-      PeerAdmission admission = cluster.inside(3).peerAdmission();
+      PeerAdmission admission = cluster.inside(3).peers.admission;
       await(() -> admission.startOf(1) != null && admission.startOf(2) != null);
       List.of(1, 2, 3).forEach(cluster::stop);
       for (int id = 1; id <= 2; id++) {

@@ -82,7 +82,7 @@ final class MessageRouterTest {
       assertEquals(
           "[LINK_PROBE, LINK_ECHO, BULK_MARK, BULK_RECEIPT, FRAGMENT, MESSAGE_NOT_SET]",
           Stream.of(MessageCase.values())
-              .filter(kind -> node.router().handlersOf(kind).isEmpty())
+              .filter(kind -> node.peers.router.handlersOf(kind).isEmpty())
               .toList()
               .toString());
     }

@@ -64,7 +64,7 @@ final class NodeBoundsTest {
   }
 
   private Group replica(int place, int group) {
-    return TestBed.current().inside(cluster.node(place)).find(group);
+    return TestBed.current().inside(cluster.node(place)).groups.find(group);
   }
 
   private VirtualClient writeOnce(String group) {

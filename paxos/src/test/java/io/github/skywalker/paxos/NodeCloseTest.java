@@ -150,7 +150,13 @@ final class NodeCloseTest {
       }
       await(
           () ->
-              ((PaxosNode) cluster.node(1)).find(0).applier().machines().calls().blockedNanos()
+              ((PaxosNode) cluster.node(1))
+                      .groups
+                      .find(0)
+                      .applier()
+                      .machines()
+                      .calls()
+                      .blockedNanos()
                   > 0);
       entered.countDown();
       closeWhileBlocked(cluster);

@@ -32,7 +32,7 @@ final class OpenCallsTest {
   void callsEndWhenTheNodeCloses() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 2, 2).startFounders()) {
       PaxosNode node = cluster.inside(1);
-      await(() -> node.peerAdmission().startOf(2) != null);
+      await(() -> node.peers.admission.startOf(2) != null);
       cluster.world(2).drops = message -> message.hasControlRequest() || message.hasUpgrade();
       NodeControl other = node.control().on(2);
       List<CompletableFuture<?>> calls =

@@ -90,7 +90,7 @@ final class PeerAdmissionTest {
       copy(
           cluster.dataDirectory(2), backup); // While the node runs, so the copy has the same start.
       propose(cluster, 2, "after the copy", 200);
-      long reported = cluster.inside(2).log().syncedBatch();
+      long reported = cluster.inside(2).resources.storage().log().syncedBatch();
       await(() -> batchOfNode2(cluster, 1) >= reported - 1);
       cluster.stop(2);
       await(() -> storedBatchOfNode2(cluster, 1) >= reported - 1);
@@ -115,11 +115,11 @@ final class PeerAdmissionTest {
   }
 
   private static long batchOfNode2(TestCluster cluster, int by) {
-    return cluster.inside(by).peerAdmission().reportedBy(2);
+    return cluster.inside(by).peers.admission.reportedBy(2);
   }
 
   private static long storedBatchOfNode2(TestCluster cluster, int by) {
-    return cluster.inside(by).peerAdmission().storedOf(2).batch();
+    return cluster.inside(by).resources.storage().directory().peer(2).batch();
   }
 
   @Test

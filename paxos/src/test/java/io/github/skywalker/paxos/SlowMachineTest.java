@@ -67,11 +67,11 @@ final class SlowMachineTest {
   void aBlockedMachineCatchesUpFromTheLogAndItsNodeStaysWithinItsBound() throws Exception {
     try (TestCluster cluster = cluster()) {
       proposeAll(cluster, 1);
-      Group slow = ((PaxosNode) cluster.node(3)).find(0);
+      Group slow = ((PaxosNode) cluster.node(3)).groups.find(0);
       TestCluster.await(
           () ->
               slow.view().chosenUpTo()
-                  == ((PaxosNode) cluster.node(1)).find(0).view().chosenUpTo());
+                  == ((PaxosNode) cluster.node(1)).groups.find(0).view().chosenUpTo());
       assertTrue(slow.applier().queue().unappliedBytes() > PROPOSALS * PAYLOAD / 2);
       assertTrue(
           slow.applier().queue().heldBytes() < 2 * BOUND + (1 << 20),
@@ -98,7 +98,7 @@ final class SlowMachineTest {
       TestCluster.Recorder blocked = new TestCluster.Recorder();
       blocked.hold();
 
-      Group slow = ((PaxosNode) cluster.start(1, blocked)).find(0);
+      Group slow = ((PaxosNode) cluster.start(1, blocked)).groups.find(0);
 
       assertTrue(slow.applier().queue().unappliedBytes() > 30_000_000);
       long held = slow.applier().queue().heldBytes();
@@ -139,7 +139,7 @@ final class SlowMachineTest {
       for (int i = 0; i < 3 * BOUND / PAYLOAD; i++) {
         assertEquals(Status.OK, cluster.propose(1, value(i)).status());
       }
-      Group slow = ((PaxosNode) cluster.node(3)).find(0);
+      Group slow = ((PaxosNode) cluster.node(3)).groups.find(0);
       TestCluster.await(() -> slow.applier().queue().hasBacklog());
       long version = LocalReplica.of(cluster.node(1), 0).membership().version();
       ControlResult removal =

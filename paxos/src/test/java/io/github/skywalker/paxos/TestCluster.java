@@ -330,7 +330,12 @@ public final class TestCluster implements AutoCloseable {
 
   /** Ends the replica of group 0 on a node, as a broken invariant does. */
   void halt(int id) {
-    TestBed.current().inside(node(id)).find(0).groupLoop().post(new Event.Halt("as the test says"));
+    TestBed.current()
+        .inside(node(id))
+        .groups
+        .find(0)
+        .groupLoop()
+        .post(new Event.Halt("as the test says"));
   }
 
   public void stop(int id) {

@@ -10,7 +10,6 @@ import io.github.skywalker.network.requests.CreationTurns;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.managed.GroupEndings.Meaning;
-import io.github.skywalker.paxos.managed.catalog.AbsentGroups;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogCommands;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
@@ -154,17 +153,15 @@ final class CatalogCalls implements Catalog {
     CatalogGroup known = view.catalog().group(name);
     return known != null
         ? CompletableFuture.completedFuture(known.getId())
-        : access
-            .catchUp()
-            .thenApply(
-                applied -> {
-                  CatalogGroup group = view.catalog().group(name);
-                  if (group == null) {
-                    throw new NodeException(
-                        Status.INVALID_NODE, AbsentGroups.describe(view.catalog(), name));
-                  }
-                  return group.getId();
-                });
+        : access.catchUp().thenApply(applied -> require(name).getId());
+  }
+
+  private CatalogGroup require(String name) {
+    CatalogGroup group = view.catalog().group(name);
+    if (group == null) {
+      throw new NodeException(Status.INVALID_NODE, ShardNames.describeAbsent(view.catalog(), name));
+    }
+    return group;
   }
 
   @Override
@@ -300,41 +297,31 @@ final class CatalogCalls implements Catalog {
 
   /** Checks the conditions that are not in the catalog. {@link ManualMove} checks the others. */
   private void requirePossible(MoveReplica move) {
-    CatalogGroup group = view.catalog().group(move.getName());
+    CatalogGroup group = require(move.getName());
     int to = move.getTo();
-    if (group == null) {
-      throw new NodeException(
-          Status.INVALID_NODE, AbsentGroups.describe(view.catalog(), move.getName()));
-    }
     if (view.catalog().node(to) == null || CatalogState.holds(group, to)) {
       return;
     }
     if (!view.works(to)) {
-      throw new NodeException(
-          Status.UNAVAILABLE,
-          ManualMove.refusal(
-              group,
-              "node "
-                  + view.labels().ofNode(to)
-                  + " is down, or cannot write its log. Choose another node"));
+      throw notMoved(
+          group,
+          "node "
+              + view.labels().ofNode(to)
+              + " is down, or cannot write its log. Choose another node");
     }
     if (!view.facts(group).hasMajority()) {
-      throw new NodeException(
-          Status.UNAVAILABLE,
-          ManualMove.refusal(group, "it has no majority. Start its members, or recover it"));
+      throw notMoved(group, "it has no majority. Start its members, or recover it");
     }
     CatalogMove change = CatalogMove.newBuilder().setFrom(move.getFrom()).setTo(to).build();
     if (view.catalog().allows(group, change, member -> true)
         && !view.catalog()
             .allows(group, change, member -> view.replica(member, group.getId()).votes())) {
-      throw new NodeException(
-          Status.UNAVAILABLE,
-          ManualMove.refusal(
-              group,
-              "node "
-                  + view.labels().ofNode(to)
-                  + " is a witness, and fewer than two full replicas would work. Start its"
-                  + " members"));
+      throw notMoved(
+          group,
+          "node "
+              + view.labels().ofNode(to)
+              + " is a witness, and fewer than two full replicas would work. Start its"
+              + " members");
     }
     Remainder remainder = view.afterMove(group, change);
     Optional<String> obstacle =
@@ -342,8 +329,12 @@ final class CatalogCalls implements Catalog {
             .obstacle(view.stepOf(change))
             .map(reason -> remainder.explain(reason, view.labels()));
     if (obstacle.isPresent() && view.catalog().allows(group, change, member -> true)) {
-      throw new NodeException(Status.UNAVAILABLE, ManualMove.refusal(group, obstacle.get()));
+      throw notMoved(group, obstacle.get());
     }
+  }
+
+  private static NodeException notMoved(CatalogGroup group, String reason) {
+    return new NodeException(Status.UNAVAILABLE, ManualMove.refusal(group, reason));
   }
 
   @Override
@@ -421,6 +412,6 @@ final class CatalogCalls implements Catalog {
   @Override
   public CompletableFuture<byte[]> readCheckpoint(
       int group, Taken checkpoint, int file, long offset, int length) {
-    return sources.checkpoints.read(group, checkpoint, file, offset, length);
+    return sources.checkpoints().read(group, checkpoint, file, offset, length);
   }
 }

@@ -5,6 +5,8 @@ import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.network.Visitors;
+import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.controllers.health.FactReader;
 import io.github.skywalker.paxos.controllers.health.HealthCheck;
 import io.github.skywalker.paxos.controllers.masters.LinkWatch;
@@ -36,9 +38,12 @@ import io.github.skywalker.paxos.managed.requests.NearestReplicas;
 import io.github.skywalker.paxos.managed.requests.NodeRouters;
 import io.github.skywalker.paxos.managed.requests.RequestServer;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -47,11 +52,12 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
- * The last stage of a node in a managed cluster. It only builds the parts of this package.
+ * The last stage of a node in a managed cluster. It builds the parts of this package, and passes
+ * the messages of nodes and clients to them.
  *
  * <p>Thread: any.
  */
-public final class ManagedNode {
+public final class ManagedNode implements Visitors {
   // The parts that the loop, the health and the messages share.
   final CatalogMachine machine;
   final ClusterView view;
@@ -79,9 +85,9 @@ public final class ManagedNode {
   final Surveys surveys;
   final NewGroups newGroups;
 
+  private final RunLoop loop;
   private final ManagementLoop management;
   private final ManagedHealth health;
-  private final ManagedMessages messages;
   private final RoutedCalls requests;
   private final CatalogCalls calls;
   private final CatalogImports imports;
@@ -108,7 +114,7 @@ public final class ManagedNode {
     this.cluster = cluster;
     NodeOptions options = resources.options();
     ManagedOptions managed = options.managed().orElseThrow();
-    RunLoop loop = resources.loops().ofManagement();
+    this.loop = resources.loops().ofManagement();
     Clock clock = resources.clock();
     this.machine =
         new CatalogMachine(
@@ -167,7 +173,6 @@ public final class ManagedNode {
     this.required = new RequiredGroups(managed.requiredGroups(), view, outages);
     this.management = new ManagementLoop(resources, network, this);
     this.health = new ManagedHealth(clock, this, management, nearest);
-    this.messages = new ManagedMessages(loop, this);
     this.calls =
         new CatalogCalls(
             resources,
@@ -223,10 +228,6 @@ public final class ManagedNode {
     return requests;
   }
 
-  public ManagedMessages messages() {
-    return messages;
-  }
-
   public HealthCheck.Managed health() {
     return health;
   }
@@ -237,5 +238,37 @@ public final class ManagedNode {
 
   public Catalog catalog() {
     return calls;
+  }
+
+  /* Messages. Thread: network loop. */
+
+  /** Takes requests, surveys or answers of another node. */
+  public void receivedFromNode(int node, Envelope message) {
+    if (FormerVotes.isFor(message)) {
+      loop.execute(() -> votes.received(node, message));
+    } else if (message.hasSurvey() || message.hasSurveyAnswer()) {
+      loop.execute(() -> surveys.received(node, message));
+    } else {
+      routers.received(node, message);
+    }
+  }
+
+  public void disconnected(int node) {
+    routers.disconnected(node);
+  }
+
+  @Override
+  public NodeCard card() {
+    return joining.card();
+  }
+
+  @Override
+  public void visited(NodeCard visitor) {
+    joining.visitedBy(visitor);
+  }
+
+  @Override
+  public void received(Requester client, List<GroupRequest> requests) {
+    routers.received(client, requests);
   }
 }

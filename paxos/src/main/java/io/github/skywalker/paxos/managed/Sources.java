@@ -8,8 +8,6 @@ import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.KeptReplica;
-import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.RunLoop;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -18,30 +16,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Chooses the replicas that backups and recoveries read. Rule W8. Thread: any. */
-final class Sources {
+record Sources(NodeResources resources, ClusterView view, NodeCheckpoints checkpoints) {
 
   private static final int LOOKS_PER_LEASE = 40;
-
-  private final RunLoop loop;
-  private final Clock clock;
-  private final long leaseNanos;
-  private final ClusterView view;
-  final NodeCheckpoints checkpoints;
-
-  Sources(NodeResources resources, ClusterView view, NodeCheckpoints checkpoints) {
-    this.loop = resources.loops().ofManagement();
-    this.clock = resources.clock();
-    this.leaseNanos = resources.options().lease().toNanos();
-    this.view = view;
-    this.checkpoints = checkpoints;
-  }
 
   /**
    * Takes a checkpoint on this node if it can, else on a member that does not lead, else on the
    * master. So in a dispute, the backup of each node has its own state.
    */
   CompletableFuture<Catalog.Taken> checkpoint(int group) {
-    return checkpointBy(group, clock.nanos() + leaseNanos);
+    return checkpointBy(group, resources.clock().nanos() + resources.options().lease().toNanos());
   }
 
   /** The members of a new group report their replicas only with their next heartbeats. */
@@ -51,9 +35,11 @@ final class Sources {
       return checkpoint(group, List.of(view.self()));
     }
     if (!view.facts(row).hasMajority()) {
-      if (clock.nanos() - deadline < 0 && awaitsReport(row)) {
+      long now = resources.clock().nanos();
+      if (now - deadline < 0 && awaitsReport(row)) {
         CompletableFuture<Void> later = new CompletableFuture<>();
-        loop.at(clock.nanos() + leaseNanos / LOOKS_PER_LEASE, () -> later.complete(null));
+        long pause = resources.options().lease().toNanos() / LOOKS_PER_LEASE;
+        resources.loops().ofManagement().at(now + pause, () -> later.complete(null));
         return later.thenCompose(due -> checkpointBy(group, deadline));
       }
       return CompletableFuture.failedFuture(

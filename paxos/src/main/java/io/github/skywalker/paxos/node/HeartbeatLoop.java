@@ -15,7 +15,6 @@ import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.HeartbeatState;
 import io.github.skywalker.paxos.group.PeerEvents;
 import io.github.skywalker.paxos.group.checkpoint.FetchProgress;
-import io.github.skywalker.paxos.node.peers.PeerDirectory;
 import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.FastFailover;
@@ -28,13 +27,10 @@ import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.Mailbox;
 import io.github.skywalker.paxos.runtime.NodeResources;
-import io.github.skywalker.paxos.runtime.StaticFounding;
-import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
 import io.github.skywalker.paxos.runtime.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Heartbeat;
-import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.ThreadSafeQueue;
@@ -62,6 +58,7 @@ final class HeartbeatLoop {
   /** The first pause before a newly connected node that has granted nothing is asked again. */
   private static final long FIRST_PAUSE_NANOS = 10_000_000;
 
+  private final NodeResources resources;
   private final int self;
   private final Heartbeats heartbeats;
   private final Grants grants;
@@ -69,14 +66,10 @@ final class HeartbeatLoop {
   private final Loops loops;
   private final RunLoop loop;
   private final Clock clock;
-  private final StaticFounding founding;
   private final Network network;
   private final Map<Integer, Group> groups;
-  private final PeerDirectory peerDirectory;
   private final PeerGroups peerGroups;
   private final NodePeers peers;
-  private final LogStore log;
-  private final ChangedGroups changes;
   private final Runnable onBeat;
   private final BooleanSupplier cannotOpen;
   private final FetchProgress fetched;
@@ -134,15 +127,12 @@ final class HeartbeatLoop {
     this.heartbeats = peers.heartbeats;
     this.grants = peers.grants;
     this.network = peers.network;
-    this.peerDirectory = peers.directory;
     this.peerGroups = peers.hosted;
     this.periodNanos = resources.options().heartbeatPeriod().toNanos();
     this.loops = resources.loops();
     this.loop = loops.ofHeartbeats();
-    this.founding = resources.founding();
+    this.resources = resources;
     this.clock = resources.clock();
-    this.log = resources.storage().log();
-    this.changes = resources.changes();
     this.groups = groups;
     this.onBeat = onBeat;
     this.cannotOpen = cannotOpen;
@@ -239,7 +229,7 @@ final class HeartbeatLoop {
     hints.beat();
     tieBreaker.beat();
     watchGroups();
-    peerDirectory.askForLost(clock.nanos());
+    peers.directory.askForLost(clock.nanos());
   }
 
   private void watchGroups() {
@@ -276,14 +266,14 @@ final class HeartbeatLoop {
   }
 
   private void send(int node, Heartbeats.Heartbeat beat) {
-    if (!founding.isAllowed()) {
+    if (!resources.founding().isAllowed()) {
       return; // A heartbeat ends the wait of the other founders. Rule S9.
     }
     FullDisks.Space space = peers.fullDisks.spaceOf(self);
     FullTargets full = peers.shortages.fullTargets(self);
     Heartbeat.Builder out =
         HeartbeatCodec.write(beat, grants.isWitness(node))
-            .setSyncedBatch(log.syncedBatch())
+            .setSyncedBatch(resources.storage().log().syncedBatch())
             .setClockJumpMillis(peers.steadyClock.jumpMillis())
             .setDiskFull(space == FullDisks.Space.FULL)
             .setDiskTight(space == FullDisks.Space.TIGHT)
@@ -305,7 +295,7 @@ final class HeartbeatLoop {
     for (Group group = changed.poll(); group != null; group = changed.poll()) {
       HeartbeatState.News news = group.heartbeats().take();
       if (group.hasNotableProgress(wallMillis)) {
-        changes.progressed(group.id());
+        resources.changes().progressed(group.id());
       }
       if (news == HeartbeatState.News.STATE
           || !heartbeats
@@ -333,7 +323,7 @@ final class HeartbeatLoop {
     for (int node : peerGroups.nodes()) {
       HostedReplica hosted = peerGroups.find(node, group.id());
       if (hosted != null
-          && hosted.participation() == Participation.ENDED
+          && hosted.state().participation() == Participation.ENDED
           && peerGroups.isCurrent(node)
           && !group.heartbeats().isStranger(node)) {
         pass(group, node, peerGroups.bootOf(node), hosted);

@@ -177,7 +177,7 @@ public final class ManagedRegistry implements HostedGroups {
   private void repeatHeartbeats(Group group) {
     for (int node : peers.nodes()) {
       HostedReplica hosted = peers.find(node, group.id());
-      if (hosted != null && !group.view().hasOtherFounders(hosted.founders())) {
+      if (hosted != null && !group.view().hasOtherFounders(hosted.state().founders())) {
         group
             .groupLoop()
             .post(
@@ -185,7 +185,7 @@ public final class ManagedRegistry implements HostedGroups {
                     node,
                     peers.bootOf(node),
                     hosted.chosenUpTo(),
-                    hosted.participation(),
+                    hosted.state().participation(),
                     hosted.state().fastFailover()));
       }
     }

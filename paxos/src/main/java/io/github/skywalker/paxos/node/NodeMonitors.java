@@ -8,7 +8,6 @@ import io.github.skywalker.paxos.controllers.disk.WitnessLog;
 import io.github.skywalker.paxos.controllers.health.CertificateCheck;
 import io.github.skywalker.paxos.controllers.health.GroupTotals;
 import io.github.skywalker.paxos.controllers.health.HealthCheck;
-import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.controllers.health.ReadySignal;
 import io.github.skywalker.paxos.controllers.health.ReplicaCheck;
 import io.github.skywalker.paxos.controllers.health.ServiceMonitor;
@@ -23,7 +22,6 @@ import io.github.skywalker.paxos.controllers.time.TimeCheck;
 import io.github.skywalker.paxos.group.LogReaders;
 import io.github.skywalker.paxos.group.NodeServices;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
-import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.changes.Breaks;
@@ -69,6 +67,7 @@ public final class NodeMonitors {
   public final HealthCheck health;
   public final ReadySignal ready;
   public final StatisticsReader statistics;
+  private final NodePeers peers;
   private final RunLoop loop;
   private final Clock clock;
   private final Breaks breaks;
@@ -84,7 +83,6 @@ public final class NodeMonitors {
   private final VolumeKeeper volume;
   private final LogStore log;
   private final LogReaders readers;
-  private final OutrunCopies outrunCopies;
   private final BacklogBudget backlogs;
 
   private final Map<Integer, ReadOnlyGroup> groups;
@@ -92,9 +90,6 @@ public final class NodeMonitors {
   private final List<GroupCheck> groupChecks;
 
   private final WorkList withWarnings;
-
-  private final Heartbeats heartbeats;
-  private final PeerGroups reports;
 
   /**
    * Counts the heartbeats at which this node could not know which values it has missed: after its
@@ -128,9 +123,7 @@ public final class NodeMonitors {
     this.readers = services.peers().catchUp().readers();
     this.backlogs = services.limits().backlogs();
     this.groups = groups;
-    this.heartbeats = peers.heartbeats;
-    this.outrunCopies = peers.outrunCopies;
-    this.reports = peers.hosted;
+    this.peers = peers;
     this.links = new LinkWatch(self, peers.heartbeats, peers.network, clock, resources.labels());
     this.certificate = new CertificateCheck(self, resources.address(), clock, resources.labels());
     ChangedGroups changes = resources.changes();
@@ -192,7 +185,7 @@ public final class NodeMonitors {
             diskWarnings(),
             logWarnings(),
             readers.warnings(),
-            outrunCopies.warnings(),
+            peers.outrunCopies.warnings(),
             backlogWarnings())
         .flatMap(List::stream)
         .toList();
@@ -272,12 +265,14 @@ public final class NodeMonitors {
    * The loss of one peer is no gap. But after a gap, each peer that answers must report. Rule N11.
    */
   private void noteContacts(long now) {
-    Set<Integer> heard = heartbeats.reports(now).keySet();
-    Set<Integer> reached = heartbeats.reached(now);
+    Set<Integer> heard = peers.heartbeats.reports(now).keySet();
+    Set<Integer> reached = peers.heartbeats.reached(now);
     isBlind =
-        heard.stream().noneMatch(reports::showsMissedValues)
+        heard.stream().noneMatch(peers.hosted::showsMissedValues)
             || (isBlind
-                && !heard.stream().filter(reached::contains).allMatch(reports::showsMissedValues));
+                && !heard.stream()
+                    .filter(reached::contains)
+                    .allMatch(peers.hosted::showsMissedValues));
     if (isBlind) {
       blindBeats.incrementAndGet();
     }

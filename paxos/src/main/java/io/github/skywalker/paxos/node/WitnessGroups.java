@@ -95,9 +95,9 @@ final class WitnessGroups {
     for (int node : seen.contains(id) ? List.<Integer>of() : peers.nodes()) {
       HostedReplica hosted = peers.find(node, id);
       if (hosted != null
-          && hosted.founders() != 0
+          && hosted.state().founders() != 0
           && (id < Catalog.GROUP || peers.find(node, Catalog.GROUP) == null)) {
-        return hosted.founders();
+        return hosted.state().founders();
       }
     }
     return 0;

@@ -128,7 +128,7 @@ public record FactReader(
         tenure,
         presenceOf(node, group, hosted, own),
         isWitness.test(node) ? StateCondition.NONE : condition,
-        hosted != null && !hosted.machinesStopped(),
+        hosted != null && !hosted.state().machinesStopped(),
         hosted != null && hosted.state().hosting() == Hosting.LEADING,
         hosted == null ? VersionReport.NONE : hosted.state().versions(),
         new Progress(
@@ -151,8 +151,9 @@ public record FactReader(
   private Presence presenceOf(
       int node, int group, @Nullable HostedReplica hosted, @Nullable ReadOnlyGroup own) {
     if (hosted != null) {
-      boolean isStranger = own != null && own.status().view().hasOtherFounders(hosted.founders());
-      return isStranger ? Presence.STRANGER : presenceOf(hosted.participation());
+      boolean isStranger =
+          own != null && own.status().view().hasOtherFounders(hosted.state().founders());
+      return isStranger ? Presence.STRANGER : presenceOf(hosted.state().participation());
     } else if (!peers.lacks(node, group)) {
       return Presence.UNREPORTED;
     } else if (peers.cannotOpen(node, group)) {

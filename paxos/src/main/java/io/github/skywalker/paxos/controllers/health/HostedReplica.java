@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.controllers.health;
 
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats.GroupProgress;
-import io.github.skywalker.paxos.protocol.heartbeats.Participation;
 
 /**
  * One group on a peer, as its heartbeats have reported it. The numbers change in place.
@@ -98,17 +97,5 @@ public final class HostedReplica {
    */
   long catchUpTo() {
     return catchUpTo;
-  }
-
-  public int founders() {
-    return state.founders();
-  }
-
-  public Participation participation() {
-    return state.participation();
-  }
-
-  public boolean machinesStopped() {
-    return state.machinesStopped();
   }
 }

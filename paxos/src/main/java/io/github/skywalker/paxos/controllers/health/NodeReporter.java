@@ -7,16 +7,15 @@ import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.NodeReport.GroupState;
 import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
-import io.github.skywalker.paxos.runtime.CheckpointTrials;
 import io.github.skywalker.paxos.runtime.NodeLabels;
 import io.github.skywalker.paxos.runtime.NodeResources;
-import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.Version;
@@ -34,7 +33,6 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,41 +47,32 @@ public final class NodeReporter {
 
   private static final Logger log = LoggerFactory.getLogger(NodeReporter.class);
 
-  private final Member self;
+  private final NodeResources resources;
   private final Map<Integer, ReadOnlyGroup> groups;
   private final HealthCheck healthCheck;
   private final Labels labels;
-  private final CheckpointTrials trials;
   private final Supplier<NodeStatistics> statistics;
-  private final @Nullable Path dataDirectory;
   private final BooleanSupplier isClosing;
-  private final Clock clock;
   private final long started;
 
   /**
    * Creates the reporter of a node that has just started.
    *
    * @param groups a view of the groups that are open on the node
-   * @param dataDirectory null if the node keeps its data in memory
    */
   public NodeReporter(
-      Member self,
+      NodeResources resources,
       Map<Integer, ReadOnlyGroup> groups,
       HealthCheck healthCheck,
       Supplier<NodeStatistics> statistics,
-      @Nullable Path dataDirectory,
-      BooleanSupplier isClosing,
-      NodeResources resources) {
-    this.self = self;
+      BooleanSupplier isClosing) {
+    this.resources = resources;
     this.groups = groups;
     this.healthCheck = healthCheck;
     this.labels = resources.labels();
-    this.trials = resources.trials();
     this.statistics = statistics;
-    this.dataDirectory = dataDirectory;
     this.isClosing = isClosing;
-    this.clock = resources.clock();
-    this.started = clock.nanos();
+    this.started = resources.clock().nanos();
   }
 
   /** Returns the state of the node, with some of its groups. */
@@ -106,9 +95,9 @@ public final class NodeReporter {
     boolean onlyCounts = selection.count() == 0 && selection.search().isBlank();
     List<ReadOnlyGroup> found = onlyCounts ? List.of() : find(selection.search(), reasons);
     return new NodeReport(
-        self,
+        resources.options().self(),
         Version.CURRENT,
-        Duration.ofNanos(clock.nanos() - started),
+        Duration.ofNanos(resources.clock().nanos() - started),
         isClosing.getAsBoolean(),
         healthCheck.stoppedGroups(),
         disk.total(),
@@ -128,7 +117,7 @@ public final class NodeReporter {
             .limit(NodeReport.MAX_PROBLEMS)
             .map(warning -> shorten(warning.toString()))
             .toList(),
-        trials.notes());
+        resources.trials().notes());
   }
 
   private Comparator<ReadOnlyGroup> order(List<ReadOnlyGroup> found, Map<Integer, String> reasons) {
@@ -143,7 +132,8 @@ public final class NodeReporter {
   private record DiskSpace(long total, long free) {}
 
   private DiskSpace diskSpace() {
-    if (dataDirectory != null) {
+    if (resources.options().storage() != NodeOptions.Storage.MEMORY) {
+      Path dataDirectory = resources.options().dataDirectory();
       try {
         FileStore disk = Files.getFileStore(dataDirectory);
         return new DiskSpace(disk.getTotalSpace(), disk.getUsableSpace());

@@ -73,6 +73,9 @@ public final class PeerGroups {
     }
   }
 
+  /** A node that has sent no heartbeat. */
+  private static final Peer UNKNOWN = new Peer(0);
+
   private final Map<Integer, Peer> peers = new ConcurrentSkipListMap<>();
   private final Set<Integer> connected = ConcurrentHashMap.newKeySet();
 
@@ -131,6 +134,11 @@ public final class PeerGroups {
     empty.hasClosed = peer.hasClosed;
     peers.put(node, empty);
     peer.groups.keySet().forEach(this::left);
+  }
+
+  /** Returns what is known of a node, only to read it. */
+  private Peer known(int node) {
+    return peers.getOrDefault(node, UNKNOWN);
   }
 
   /**
@@ -201,8 +209,8 @@ public final class PeerGroups {
    * present contact. Thread: heartbeat loop.
    */
   public boolean showsMissedValues(int node) {
-    Peer peer = peers.get(node);
-    return peer != null && peer.isCurrent && !peer.mayBeOld;
+    Peer peer = known(node);
+    return peer.isCurrent && !peer.mayBeOld;
   }
 
   /** Takes the fields of a heartbeat that describe the peer's start, close and transfers. */
@@ -220,26 +228,22 @@ public final class PeerGroups {
 
   /** Returns whether the last known process of a peer has closed in order. */
   public boolean hasClosed(int node) {
-    Peer peer = peers.get(node);
-    return peer != null && peer.hasClosed;
+    return known(node).hasClosed;
   }
 
   /** Whether a peer reports that it verifies or loads a received checkpoint of a group. */
   public boolean isLoading(int node, int group) {
-    Peer peer = peers.get(node);
-    return peer != null && peer.loading.contains(group);
+    return known(node).loading.contains(group);
   }
 
   /** Returns the bytes that a peer has fetched of a checkpoint; 0 if it reports no transfer. */
   public long fetchedBytes(int node, int group) {
-    Peer peer = peers.get(node);
-    return peer == null ? 0 : peer.fetched.getOrDefault(group, 0L);
+    return known(node).fetched.getOrDefault(group, 0L);
   }
 
   /** Returns whether a peer lacks a group, and has failed to open some of its managed groups. */
   public boolean cannotOpen(int node, int group) {
-    Peer peer = peers.get(node);
-    return peer != null && peer.cannotOpen && lacks(node, group);
+    return known(node).cannotOpen && lacks(node, group);
   }
 
   private void left(int group) {
@@ -297,8 +301,7 @@ public final class PeerGroups {
 
   /** Returns whether a peer has reported that a node answers it. */
   boolean reaches(int node, int other) {
-    Peer peer = peers.get(node);
-    return peer != null && peer.reached.contains(other);
+    return known(node).reached.contains(other);
   }
 
   /** Returns whether any peer has ever reported a machine with a version. */
@@ -325,40 +328,36 @@ public final class PeerGroups {
    * Returns the boot count of the process that has reported the groups of a peer; 0 if none has.
    */
   public int bootOf(int node) {
-    Peer peer = peers.get(node);
-    return peer == null ? 0 : peer.boot;
+    return known(node).boot;
   }
 
   /** Returns whether a peer has begun to close. */
   public boolean isClosing(int node) {
-    Peer peer = peers.get(node);
-    return peer != null && peer.isClosing;
+    return known(node).isClosing;
   }
 
   /** Returns whether a peer has told all changes of its groups since it was connected or silent. */
   public boolean isCurrent(int node) {
-    Peer peer = peers.get(node);
-    return peer != null && peer.isCurrent;
+    return known(node).isCurrent;
   }
 
   /** Returns the state of a group on a peer; null if the peer has not reported it. */
   public @Nullable HostedReplica find(int node, int group) {
-    Peer peer = peers.get(node);
-    return peer == null ? null : peer.groups.get(group);
+    return known(node).groups.get(group);
   }
 
   /**
    * Returns whether a connected peer has reported all its groups, and this one is not among them.
    */
   public boolean lacks(int node, int group) {
-    Peer peer = peers.get(node);
-    return peer != null && peer.isCurrent && !peer.groups.containsKey(group);
+    Peer peer = known(node);
+    return peer.isCurrent && !peer.groups.containsKey(group);
   }
 
   /** Returns whether a peer lacks a group, or has reported that its machines have stopped. */
   public boolean cannotExecute(int node, int group) {
     HostedReplica hosted = find(node, group);
-    return hosted == null ? lacks(node, group) : hosted.machinesStopped();
+    return hosted == null ? lacks(node, group) : hosted.state().machinesStopped();
   }
 
   /** Returns the connected peers that have sent a heartbeat, in order. */
@@ -368,8 +367,7 @@ public final class PeerGroups {
 
   /** Returns the groups that a peer has reported. */
   public Set<Integer> groupsOf(int node) {
-    Peer peer = peers.get(node);
-    return peer == null ? Set.of() : peer.groups.keySet();
+    return known(node).groups.keySet();
   }
 
   /** Returns a view of the groups that any peer has reported. */

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.controllers.health;
 
+import com.google.common.base.Enums;
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Member;
@@ -14,7 +15,6 @@ import io.github.skywalker.proto.NodeProblem;
 import io.github.skywalker.proto.NodeStatus;
 import io.github.skywalker.proto.StatusWanted;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -111,10 +111,7 @@ public final class ReportCodec {
   }
 
   private static ProblemKind kind(String name) {
-    return Arrays.stream(ProblemKind.values())
-        .filter(kind -> kind.name().equals(name))
-        .findFirst()
-        .orElse(ProblemKind.OTHER);
+    return Enums.getIfPresent(ProblemKind.class, name).or(ProblemKind.OTHER);
   }
 
   private static GroupState read(GroupStatus in) {

@@ -1,5 +1,8 @@
 package io.github.skywalker.paxos.controllers.health;
 
+import static io.github.skywalker.api.NodeStatistics.Queue.Unit.BYTES;
+import static io.github.skywalker.api.NodeStatistics.Queue.Unit.REQUESTS;
+
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.api.NodeStatistics.Checkpoints;
@@ -10,49 +13,30 @@ import io.github.skywalker.api.NodeStatistics.Queue;
 import io.github.skywalker.api.NodeStatistics.Repairs;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.group.NodeServices;
-import io.github.skywalker.paxos.group.ResultCounter;
 import io.github.skywalker.paxos.runtime.CountingObserver;
 import io.github.skywalker.paxos.runtime.LogObserver;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
+import io.github.skywalker.util.RequestBounds;
 import java.util.List;
 import java.util.Set;
 
 /** Reads the totals of a node. Thread: any. */
-public final class StatisticsReader {
-
-  private final NodeOptions options;
-  private final GroupTotals groups;
-  private final NodeServices services;
-  private final LogStore log;
-  private final LogObserver written;
-  private final ResultCounter results;
-  private final CountingObserver events;
-  private final HealthCheck healthCheck;
-  private final CertificateCheck certificate;
-
-  public StatisticsReader(
-      GroupTotals groups,
-      NodeServices services,
-      HealthCheck healthCheck,
-      CertificateCheck certificate) {
-    NodeResources resources = services.resources();
-    this.options = resources.options();
-    this.groups = groups;
-    this.services = services;
-    this.log = resources.storage().log();
-    this.written = resources.written();
-    this.results = services.results();
-    this.events = resources.observer();
-    this.healthCheck = healthCheck;
-    this.certificate = certificate;
-  }
+public record StatisticsReader(
+    GroupTotals groups,
+    NodeServices services,
+    HealthCheck healthCheck,
+    CertificateCheck certificate) {
 
   public NodeStatistics read() {
+    NodeResources resources = services.resources();
+    LogStore log = resources.storage().log();
+    LogObserver written = resources.written();
+    CountingObserver events = resources.observer();
     Network.Traffic traffic = services.peers().network().traffic();
     GroupTotals.Figures sums = groups.read();
     return new NodeStatistics(
-        results.totals(),
+        services.results().totals(),
         new Log(
             written.syncs(),
             written.records(),
@@ -66,18 +50,17 @@ public final class StatisticsReader {
         new Connections(
             traffic.nodes(),
             traffic.incoming(),
-            options.maxConnections(),
+            resources.options().maxConnections(),
             traffic.dropped(),
-            traffic.refused()
-                + events.refusals.sum()
-                + services.resources().loops().droppedMessages()),
+            traffic.refused() + events.refusals.sum() + resources.loops().droppedMessages()),
         certificate.expiry(),
         sums.feeds(),
         new Repairs(events.repairs, sums.rebuilding(), sums.inDispute()),
-        services.resources().loops().work().statistics());
+        resources.loops().work().statistics());
   }
 
   private Groups groups(GroupTotals.Figures sums) {
+    CountingObserver events = services.resources().observer();
     int unavailable = healthCheck.findings().values().stream().mapToInt(Set::size).sum();
     return new Groups(
         sums.open(),
@@ -94,33 +77,17 @@ public final class StatisticsReader {
   }
 
   private List<Queue> queues(Network.Traffic traffic) {
+    NodeResources resources = services.resources();
+    NodeOptions options = resources.options();
+    RequestBounds proposals = services.limits().proposals();
+    RequestBounds reads = services.limits().reads();
+    long incoming = resources.loops().longestMailboxBytes();
     return List.of(
-        new Queue(
-            "proposals",
-            Queue.Unit.REQUESTS,
-            services.limits().proposals().taken(),
-            options.maxPendingProposals()),
-        new Queue(
-            "reads",
-            Queue.Unit.REQUESTS,
-            services.limits().reads().taken(),
-            options.maxPendingReads()),
-        new Queue(
-            "proposals",
-            Queue.Unit.BYTES,
-            services.limits().proposals().takenBytes(),
-            options.maxPendingBytes()),
-        new Queue(
-            "incoming",
-            Queue.Unit.BYTES,
-            services.resources().loops().longestMailboxBytes(),
-            options.maxIncomingBytes()),
-        new Queue(
-            "outgoing", Queue.Unit.BYTES, traffic.longestQueueBytes(), options.maxOutgoingBytes()),
-        new Queue(
-            "log",
-            Queue.Unit.BYTES,
-            services.resources().writer().waitingBytes(),
-            options.maxIncomingBytes()));
+        new Queue("proposals", REQUESTS, proposals.taken(), options.maxPendingProposals()),
+        new Queue("reads", REQUESTS, reads.taken(), options.maxPendingReads()),
+        new Queue("proposals", BYTES, proposals.takenBytes(), options.maxPendingBytes()),
+        new Queue("incoming", BYTES, incoming, options.maxIncomingBytes()),
+        new Queue("outgoing", BYTES, traffic.longestQueueBytes(), options.maxOutgoingBytes()),
+        new Queue("log", BYTES, resources.writer().waitingBytes(), options.maxIncomingBytes()));
   }
 }

@@ -60,9 +60,7 @@ public record CatalogAccess(
     }
     try {
       CatalogResult result = CatalogResult.parseFrom(bytes);
-      if (!result.getRefusal().isEmpty()) {
-        throw new NodeException(Status.valueOf(result.getRefusal()), result.getDetail());
-      }
+      CatalogCommands.requireDone(result);
       return result;
     } catch (InvalidProtocolBufferException malformed) {
       throw new IllegalStateException("The result of the catalog cannot be read", malformed);

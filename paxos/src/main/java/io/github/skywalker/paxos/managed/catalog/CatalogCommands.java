@@ -86,6 +86,13 @@ public final class CatalogCommands {
     return CatalogResult.newBuilder().setGroup(group.getId()).build();
   }
 
+  /** Throws the refusal of a command. */
+  static void requireDone(CatalogResult result) {
+    if (!result.getRefusal().isEmpty()) {
+      throw new NodeException(Status.valueOf(result.getRefusal()), result.getDetail());
+    }
+  }
+
   public static String noGroup(String name) {
     return "the cluster has no group with the name \""
         + name
@@ -114,11 +121,7 @@ public final class CatalogCommands {
     }
     boolean drains = before != null && before.getState() == CatalogNode.State.DRAINING;
     state.put(
-        CatalogNode.newBuilder()
-            .setMember(node.getMember())
-            .setZone(node.getZone())
-            .setWitness(node.getWitness())
-            .setEphemeral(node.getEphemeral())
+        Members.rowOf(node)
             .addAllTypes(before == null ? List.of() : before.getTypesList())
             .setState(drains ? CatalogNode.State.DRAINING : CatalogNode.State.ACTIVE)
             .build());
@@ -185,10 +188,7 @@ public final class CatalogCommands {
    */
   public List<ImportedGroup> plan(CreateGroup asked) {
     List<String> names = ShardNames.groupsOf(state, asked);
-    CatalogResult result = check(asked, names);
-    if (!result.getRefusal().isEmpty()) {
-      throw new NodeException(Status.valueOf(result.getRefusal()), result.getDetail());
-    }
+    requireDone(check(asked, names));
     List<CatalogGroup> rows = names.stream().map(state::group).filter(Objects::nonNull).toList();
     return rows.size() < names.size()
         ? FirstStates.place(state, names.size(), asked.getReplicas(), sitesFor(asked))
@@ -411,15 +411,8 @@ public final class CatalogCommands {
       return refusal(Status.UNAVAILABLE, "the cluster has used all ids for groups");
     }
     CatalogGroup group =
-        CatalogGroup.newBuilder()
+        Lineage.heirOf(lost)
             .setId(state.nextGroup())
-            .setName(lost.getName())
-            .setType(lost.getType())
-            .setReplicas(lost.getReplicas())
-            .setPreferredZone(lost.getPreferredZone())
-            .setPurpose(lost.getPurpose())
-            .addAllConsumers(lost.getConsumersList())
-            .addAllEarlierConsumers(lost.getConsumersList())
             .addFounders(asked.getNode())
             .addMembers(asked.getNode())
             .setRecoveredFrom(asked.hasSource() ? asked.getSource() : lost.getId())
@@ -427,7 +420,6 @@ public final class CatalogCommands {
             .addFormer(lost.getId())
             .addAllKept(lost.getKeptList())
             .addAllCopied(copiedAfter(lost, asked))
-            .addAllRecoveries(lost.getRecoveriesList())
             .build();
     if (asked.hasUpTo()) {
       group = Lineage.begun(group);

@@ -125,14 +125,7 @@ public final class CatalogImages {
                 .setNextGroup(afterSkippedIds(former.getNextGroup()))
                 .addAllAdopted(former.getAdoptedList())
                 .build());
-    nodes.forEach(
-        node ->
-            state.put(
-                CatalogNode.newBuilder()
-                    .setMember(node.getMember())
-                    .setZone(node.getZone())
-                    .setWitness(node.getWitness())
-                    .build()));
+    nodes.forEach(node -> state.put(Members.rowOf(node).build()));
     // The nodes are placed by their positions, so that their shares do not depend on their ids.
     List<Placement.Site> positions =
         IntStream.range(0, nodes.size()).mapToObj(at -> siteAt(at, nodes.get(at))).toList();
@@ -150,17 +143,9 @@ public final class CatalogImages {
                 .sorted()
                 .toList();
         state.put(
-            CatalogGroup.newBuilder()
+            Lineage.heirOf(group)
                 .setId(group.getId())
-                .setName(group.getName())
-                .setType(group.getType())
-                .setReplicas(group.getReplicas())
-                .setPreferredZone(group.getPreferredZone())
-                .setPurpose(group.getPurpose())
-                .addAllConsumers(group.getConsumersList())
-                .addAllEarlierConsumers(group.getConsumersList())
                 .addAllCopied(group.getCopiedList())
-                .addAllRecoveries(group.getRecoveriesList())
                 .addAllFounders(members)
                 .addAllMembers(members)
                 .build());
@@ -173,17 +158,9 @@ public final class CatalogImages {
   }
 
   private static Placement.Site siteAt(int position, PlacedNode node) {
-    return new Placement.Site(
-        position,
-        node.getZone(),
-        true,
-        false,
-        0,
-        true,
-        true,
-        null,
-        node.getWitness(),
-        CatalogNode.Departure.STAYS);
+    CatalogNode.Builder row = Members.rowOf(node);
+    row.getMemberBuilder().setNode(position);
+    return Placement.Site.of(row.build(), true, false);
   }
 
   private static CatalogGroup newCatalog(List<Placement.Site> sites) {

@@ -22,7 +22,7 @@ public record CatalogLabels(Supplier<CatalogState> catalog) implements Labels {
     if (row == null) {
       return null;
     }
-    Member member = new Member(id, row.getMember().getHost(), row.getMember().getPort());
+    Member member = Members.read(row.getMember());
     boolean isGone =
         row.getState() == CatalogNode.State.LOST || row.getState() == CatalogNode.State.REMOVED;
     return (isGone ? member : Address.of(member)).toString();

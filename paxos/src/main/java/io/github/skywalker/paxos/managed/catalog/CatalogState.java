@@ -109,12 +109,7 @@ public final class CatalogState {
     CatalogImage.Builder image = CatalogImage.newBuilder().setNextGroup(Catalog.GROUP + 1);
     CatalogGroup.Builder catalog = CatalogGroup.newBuilder().setId(Catalog.GROUP);
     for (PlacedNode founder : founders) {
-      image.addNodes(
-          CatalogNode.newBuilder()
-              .setMember(founder.getMember())
-              .setZone(founder.getZone())
-              .setWitness(founder.getWitness())
-              .setEphemeral(founder.getEphemeral()));
+      image.addNodes(Members.rowOf(founder));
       catalog.addFounders(founder.getMember().getNode()).addMembers(founder.getMember().getNode());
     }
     return image.addGroups(catalog).build();

@@ -72,4 +72,17 @@ public final class Lineage {
     }
     return ids;
   }
+
+  /** Returns what a restored or recovered group keeps of the row of the former one. */
+  static CatalogGroup.Builder heirOf(CatalogGroup former) {
+    return CatalogGroup.newBuilder()
+        .setName(former.getName())
+        .setType(former.getType())
+        .setReplicas(former.getReplicas())
+        .setPreferredZone(former.getPreferredZone())
+        .setPurpose(former.getPurpose())
+        .addAllConsumers(former.getConsumersList())
+        .addAllEarlierConsumers(former.getConsumersList())
+        .addAllRecoveries(former.getRecoveriesList());
+  }
 }

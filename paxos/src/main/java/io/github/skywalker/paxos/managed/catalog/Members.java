@@ -3,6 +3,8 @@ package io.github.skywalker.paxos.managed.catalog;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.proto.CatalogMove;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.PlacedNode;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -43,5 +45,14 @@ public final class Members {
 
   public static List<Integer> idsOf(Membership membership) {
     return membership.members().stream().map(Member::nodeId).toList();
+  }
+
+  /** Returns the first row of a node in the catalog. */
+  static CatalogNode.Builder rowOf(PlacedNode node) {
+    return CatalogNode.newBuilder()
+        .setMember(node.getMember())
+        .setZone(node.getZone())
+        .setWitness(node.getWitness())
+        .setEphemeral(node.getEphemeral());
   }
 }

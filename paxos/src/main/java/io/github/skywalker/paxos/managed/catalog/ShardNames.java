@@ -99,4 +99,18 @@ public final class ShardNames {
                     + asked
                     + ". Their number cannot be changed: use that number, or another name");
   }
+
+  /** Returns the sentence for a name that no group has. It may be the name of shards. */
+  public static String describeAbsent(CatalogState state, String name) {
+    return state
+        .shardsOf(name)
+        .findFirst()
+        .map(
+            shard ->
+                String.format(
+                    "\"%s\" is the name of shards, and this call needs a single group. Select a"
+                        + " shard by a key, or by a name such as \"%s\"",
+                    name, shard.getName()))
+        .orElseGet(() -> CatalogCommands.noGroup(name));
+  }
 }

@@ -98,10 +98,10 @@ public final class Planner {
     this.tasks = tasks;
     this.catalog = catalog;
     this.failed = new FailedReplicas(options, view);
-    this.timeouts = new MoveTimeouts(options.managed().orElseThrow().moveTimeout(), view.labels());
-    this.pins = new Pins(options.managed().orElseThrow().pinTime());
-    this.held = new HeldMoves(view);
     ManagedOptions managed = options.managed().orElseThrow();
+    this.timeouts = new MoveTimeouts(managed.moveTimeout(), view.labels());
+    this.pins = new Pins(managed.pinTime());
+    this.held = new HeldMoves(view);
     this.limits = new MoveLimits(managed.maxMovesPerNode(), managed.maxTinyMovesPerNode());
     this.reportPauseNanos = 2 * options.lease().toNanos();
     this.pauseNanos = options.heartbeatPeriod().toNanos() / 2;

@@ -67,7 +67,8 @@ final class CallRequests {
     this.sender = sender;
     this.attempts = attempts;
     this.creations =
-        new ClientCreations(resources.options().managed().orElseThrow(), view, newGroups);
+        new ClientCreations(
+            resources.options().managed().orElseThrow().clientsMayCreate(), view, newGroups);
     this.results = resources.storage().results();
     this.turns = new QueryTurns(results, resources.options().maxResultBytes(), attempts);
   }
@@ -83,7 +84,7 @@ final class CallRequests {
             ? OptionalInt.empty()
             : OptionalInt.of(request.machine());
     QueryAnswers answers =
-        new QueryAnswers(this, attempts, from, request, row, group, sender.maxOutputBytes);
+        new QueryAnswers(this, attempts, from, request, row, group, sender.maxOutputBytes());
     Function<byte[], Reading<byte[]>> asked;
     try {
       asked = group.reads().questions(machine);
@@ -173,7 +174,7 @@ final class CallRequests {
     int length = found instanceof HeldBytes held ? held.length() : ((byte[]) found).length;
     // The answers of the library are bounded one by one, but a client can ask for many.
     Object answer = to.isClient() ? requireNonNull(results.holdIfLarge(found)) : found;
-    if (length <= sender.maxOutputBytes) {
+    if (length <= sender.maxOutputBytes()) {
       send(to, request, 0, row, group, List.of(answer));
     } else {
       to.reply(
@@ -181,7 +182,7 @@ final class CallRequests {
               request.message(),
               Status.TOO_LARGE,
               "an answer has at most "
-                  + sender.maxOutputBytes
+                  + sender.maxOutputBytes()
                   + " bytes (half of NodeOptions.maxFrameBytes); got "
                   + length));
     }

@@ -3,7 +3,6 @@ package io.github.skywalker.paxos.managed.requests;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
@@ -20,16 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Creates groups for clients, on a member of the catalog. Thread: any. */
-final class ClientCreations {
-  private final Map<String, Integer> limits;
-  private final ClusterView view;
-  private final NewGroups newGroups;
-
-  ClientCreations(ManagedOptions options, ClusterView view, NewGroups newGroups) {
-    this.newGroups = newGroups;
-    this.limits = options.clientsMayCreate();
-    this.view = view;
-  }
+record ClientCreations(Map<String, Integer> limits, ClusterView view, NewGroups newGroups) {
 
   /**
    * Returns the encoded id of the group.

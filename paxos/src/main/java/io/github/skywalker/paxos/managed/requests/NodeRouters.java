@@ -124,7 +124,9 @@ public final class NodeRouters {
     this.sender =
         new RequestSender(groups, this::usersOf, shardOf(0).loop, clock, results::refused);
     this.watches = new Watches<>(shardOf(0).loop, clock, shardOf(0).destinations, seed + 2);
-    this.relayServer = new RelayServer(resources, view, server);
+    this.relayServer =
+        new RelayServer(
+            options.managed().orElseThrow(), resources.storage().results(), view, server);
     this.relay = new RequestRelay(resources, network, view, server, seed);
   }
 

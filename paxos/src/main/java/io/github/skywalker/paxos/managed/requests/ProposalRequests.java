@@ -13,7 +13,6 @@ import io.github.skywalker.network.requests.Runs;
 import io.github.skywalker.network.requests.SessionReply;
 import io.github.skywalker.network.requests.SessionRequest;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
@@ -27,11 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves the requests of sessions, which go through the log of a group. Thread: any. */
 record ProposalRequests(
-    Clock clock,
-    ClusterView view,
-    RequestTargets targets,
-    ResultSender sender,
-    OpenAttempts attempts) {
+    Clock clock, RequestTargets targets, ResultSender sender, OpenAttempts attempts) {
 
   /**
    * Queues a request at a replica that serves it.
@@ -155,7 +150,7 @@ record ProposalRequests(
     int next = 0;
     while (next < results.size()) {
       SessionResult first = results.get(next);
-      List<@Nullable Object> outputs = outputsOfOneReply(results, next, sender.maxOutputBytes);
+      List<@Nullable Object> outputs = outputsOfOneReply(results, next, sender.maxOutputBytes());
       SessionReply reply =
           new SessionReply(
               kindOf(first),

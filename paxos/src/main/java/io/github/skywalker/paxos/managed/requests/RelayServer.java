@@ -6,7 +6,6 @@ import io.github.skywalker.network.requests.OutgoingReply;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
-import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.RelayedRequests;
@@ -23,18 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: any.
  */
-final class RelayServer {
-  private final ManagedOptions options;
-  private final SpillStore results;
-  private final ClusterView view;
-  private final RequestServer server;
-
-  RelayServer(NodeResources resources, ClusterView view, RequestServer server) {
-    this.options = resources.options().managed().orElseThrow();
-    this.results = resources.storage().results();
-    this.view = view;
-    this.server = server;
-  }
+record RelayServer(
+    ManagedOptions options, SpillStore results, ClusterView view, RequestServer server) {
 
   void received(int node, Requester peer, List<GroupRequest> requests) {
     List<GroupRequest> own = new ArrayList<>(requests.size());
@@ -61,7 +50,9 @@ final class RelayServer {
       refuse(peer, packed, refusal);
       return;
     }
-    Requester client = new RelayedClient(node, peer, packed.getAttempt(), relayed);
+    RequestRelay.Way way = new RequestRelay.Way(node, relayed.getOwner());
+    Requester client =
+        new RelayedClient(way, relayed.getClientName(), peer, packed.getAttempt(), results);
     server.received(
         client,
         Replies.refuseTooLarge(
@@ -89,23 +80,9 @@ final class RelayServer {
   }
 
   /** The sender of the requests with one ticket. */
-  private final class RelayedClient implements Requester {
-    private final RequestRelay.Way way;
-    private final Requester peer;
-    private final long ticket;
-    private final String name;
-
-    RelayedClient(int node, Requester peer, long ticket, RelayedRequests relayed) {
-      this.way = new RequestRelay.Way(node, relayed.getOwner());
-      this.peer = peer;
-      this.ticket = ticket;
-      this.name = relayed.getClientName();
-    }
-
-    @Override
-    public String clientName() {
-      return name;
-    }
+  private record RelayedClient(
+      RequestRelay.Way way, String clientName, Requester peer, long ticket, SpillStore results)
+      implements Requester {
 
     @Override
     public long owner() {

@@ -71,8 +71,9 @@ public final class RequestServer {
     this.feeds = feeds;
     this.targets = new RequestTargets(view, nearest, feeds.rights);
     this.gate = new ClientGate(feeds.rights, view, targets);
-    ResultSender sender = new ResultSender(resources.options(), view, targets, attempts);
-    this.proposals = new ProposalRequests(resources.clock(), view, targets, sender, attempts);
+    ResultSender sender =
+        new ResultSender(resources.options().maxFrameBytes() / 2, view, targets, attempts);
+    this.proposals = new ProposalRequests(resources.clock(), targets, sender, attempts);
     this.calls =
         new CallRequests(resources, view, nearest, feeds, targets, sender, attempts, newGroups);
   }

@@ -8,9 +8,9 @@ import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.managed.catalog.AbsentGroups;
 import io.github.skywalker.paxos.managed.catalog.CatalogCommands;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.catalog.ShardNames;
 import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
@@ -108,7 +108,7 @@ final class RequestTargets {
   static String describeAbsent(ClusterView view, GroupKey group) {
     return group.hasId() || group.name().length() > Shard.MAX_NAME_CHARACTERS
         ? describeAbsent(group)
-        : AbsentGroups.describe(view.catalog(), group.name());
+        : ShardNames.describeAbsent(view.catalog(), group.name());
   }
 
   private static String describeAbsent(GroupKey group) {

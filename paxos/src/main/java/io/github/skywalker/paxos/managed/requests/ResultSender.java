@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.managed.requests;
 
 import com.google.protobuf.ByteString;
-import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.requests.OutgoingReply;
 import io.github.skywalker.network.requests.Reply;
 import io.github.skywalker.network.requests.Requester;
@@ -13,22 +12,13 @@ import io.github.skywalker.util.HeldBytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the outputs of proposals and the answers of queries. Thread: any. */
-final class ResultSender {
-  /** The size of the largest output or answer that a reply can carry. */
-  final int maxOutputBytes;
-
-  private final ClusterView view;
-  private final RequestTargets targets;
-  private final OpenAttempts attempts;
-
-  ResultSender(
-      NodeOptions options, ClusterView view, RequestTargets targets, OpenAttempts attempts) {
-    this.maxOutputBytes = options.maxFrameBytes() / 2;
-    this.view = view;
-    this.targets = targets;
-    this.attempts = attempts;
-  }
+/**
+ * Sends the outputs of proposals and the answers of queries. Thread: any.
+ *
+ * @param maxOutputBytes the size of the largest output or answer that a reply can carry
+ */
+record ResultSender(
+    int maxOutputBytes, ClusterView view, RequestTargets targets, OpenAttempts attempts) {
 
   static int masterOf(Group group) {
     return group.view().masterBallot().node();

@@ -59,12 +59,12 @@ public final class BulkMembershipChange {
   /** Makes a change in some groups; completes with the result of each group. Thread: any. */
   public CompletableFuture<SortedMap<Integer, ControlResult>> change(
       List<? extends ReconfigurableGroup> groups, MembershipChange change) {
-    return begin(
-        new Job(
+    return new Job(
             groups,
             now -> missing(change, now).stream().toList(),
             now -> whyNothing(change, now),
-            addedBy(change)));
+            addedBy(change))
+        .start();
   }
 
   /**
@@ -73,17 +73,9 @@ public final class BulkMembershipChange {
    */
   CompletableFuture<SortedMap<Integer, ControlResult>> updateAddresses(
       List<? extends ReconfigurableGroup> groups, AddressUpdate update) {
-    return begin(
-        new Job(
-            groups,
-            update::missing,
-            now -> "the log contains the present addresses already",
-            null));
-  }
-
-  private CompletableFuture<SortedMap<Integer, ControlResult>> begin(Job job) {
-    loop.execute(job::begin);
-    return job.future;
+    return new Job(
+            groups, update::missing, now -> "the log contains the present addresses already", null)
+        .start();
   }
 
   /**
@@ -91,14 +83,12 @@ public final class BulkMembershipChange {
    * were passed to the callbacks. Thread: any.
    */
   CompletableFuture<Void> end() {
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    loop.execute(
+    return CompletableFuture.runAsync(
         () -> {
           ended = true;
           List.copyOf(jobs).forEach(Job::stop);
-          done.complete(null);
-        });
-    return done;
+        },
+        loop);
   }
 
   /** One call of a user, and its results so far. */
@@ -130,7 +120,12 @@ public final class BulkMembershipChange {
       this.waiting = new ArrayDeque<>(groups);
     }
 
-    void begin() {
+    CompletableFuture<SortedMap<Integer, ControlResult>> start() {
+      loop.execute(this::begin);
+      return future;
+    }
+
+    private void begin() {
       jobs.add(this);
       if (ended) {
         stop();
@@ -197,14 +192,14 @@ public final class BulkMembershipChange {
                   Optional.empty()));
         } else if (tooOld.isPresent()) { // The node has halted, and would never catch up.
           finish(ControlResult.of(Status.CONFLICT, tooOld.get()));
-        } else if (!isReady(now)) {
+        } else if (added != null && !isReady(now, added)) {
           againUnlessLate(
               ControlResult.of(
                   Status.NOT_CAUGHT_UP,
                   added
-                      + (group.peers().containsKey(id(added))
+                      + (group.peers().containsKey(added.nodeId())
                           ? " has learned "
-                              + group.peers().get(id(added))
+                              + group.peers().get(added.nodeId())
                               + " of "
                               + chosenAtStart
                               + " instances"
@@ -220,8 +215,8 @@ public final class BulkMembershipChange {
       }
 
       /** Returns whether the added node has learned all values that were chosen at the start. */
-      private boolean isReady(Membership now) {
-        if (added == null || added.nodeId() == self || now.contains(added.nodeId())) {
+      private boolean isReady(Membership now, Member added) {
+        if (added.nodeId() == self || now.contains(added.nodeId())) {
           return true;
         }
         return group.peers().getOrDefault(added.nodeId(), -1L) >= chosenAtStart;
@@ -262,10 +257,6 @@ public final class BulkMembershipChange {
     OptionalLong version =
         change.status() == Status.OK ? OptionalLong.of(change.instance()) : OptionalLong.empty();
     return new ControlResult(change.status(), change.detail(), version, change.master());
-  }
-
-  private static int id(@Nullable Member member) {
-    return member == null ? 0 : member.nodeId();
   }
 
   private static @Nullable Member addedBy(MembershipChange change) {

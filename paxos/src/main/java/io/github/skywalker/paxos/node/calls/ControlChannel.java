@@ -4,8 +4,6 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.node.NodePeers;
-import io.github.skywalker.paxos.node.peers.OpenCalls;
-import io.github.skywalker.paxos.node.peers.PeerAdmission;
 import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.paxos.runtime.Inquiries;
 import io.github.skywalker.proto.ControlAnswer;
@@ -29,9 +27,7 @@ final class ControlChannel {
   /** The time in which another node must answer a request that needs no disk and no proposal. */
   static final long ANSWER_SECONDS = 3;
 
-  private final PeerAdmission peerAdmission;
-  private final Network network;
-  private final OpenCalls calls;
+  private final NodePeers peers;
   private final RunLoop loop;
 
   final Labels labels;
@@ -46,18 +42,16 @@ final class ControlChannel {
    * @param boot the upper half of the ids; see {@link Inquiries}
    */
   ControlChannel(NodePeers peers, CallClock clock, int boot) {
-    this.peerAdmission = peers.admission;
+    this.peers = peers;
     this.labels = peers.admission.labels();
-    this.network = peers.network;
-    this.calls = peers.calls;
     this.loop = clock.loop();
     this.inquiries = new Inquiries<>(loop, clock::nanos, boot);
   }
 
   /** Returns the reason why a node cannot be asked; empty if it can. */
   Optional<NodeException> whyNotAsked(int to) {
-    if (peerAdmission.startOf(to) == null) {
-      String reason = network.failure(to).map(each -> ": " + each).orElse("");
+    if (peers.admission.startOf(to) == null) {
+      String reason = peers.network.failure(to).map(each -> ": " + each).orElse("");
       return Optional.of(
           new NodeException(
               Status.UNAVAILABLE, "node " + labels.ofNode(to) + " is not connected" + reason));
@@ -74,7 +68,7 @@ final class ControlChannel {
     if (reason.isPresent()) {
       return CompletableFuture.failedFuture(reason.get());
     }
-    CompletableFuture<ControlAnswer> answer = calls.begin();
+    CompletableFuture<ControlAnswer> answer = peers.calls.begin();
     long start = startOf(to);
     // The files of a state must delay no vote, and their deletion must not overtake them.
     ImportStep.Kind step = request.getImportStep().getKind();
@@ -87,7 +81,7 @@ final class ControlChannel {
             inquiries.ask(
                 () -> answer.isDone() || startOf(to) != start ? List.of() : List.of(to),
                 (node, id) ->
-                    network.send(
+                    peers.network.send(
                         node,
                         lane,
                         Envelope.newBuilder().setControlRequest(request.setId(id)).build()),
@@ -114,7 +108,7 @@ final class ControlChannel {
 
   /** Returns the id of the present start of a node; 0 if it is not connected. */
   private long startOf(int node) {
-    StartRecord start = peerAdmission.startOf(node);
+    StartRecord start = peers.admission.startOf(node);
     return start == null ? 0 : start.getId();
   }
 
@@ -125,6 +119,7 @@ final class ControlChannel {
 
   /** Answers the request of another node. */
   void answer(int to, ControlAnswer.Builder answer) {
-    network.send(to, Network.Lane.PROMPT, Envelope.newBuilder().setControlAnswer(answer).build());
+    peers.network.send(
+        to, Network.Lane.PROMPT, Envelope.newBuilder().setControlAnswer(answer).build());
   }
 }

@@ -11,7 +11,6 @@ import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointWithLog;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.runtime.Loops;
-import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.LogPiece;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,20 +21,12 @@ import java.util.concurrent.CompletableFuture;
  * The offset is the instance before the first value. A request with the length 0 only keeps the log
  * after its checkpoint for {@link CheckpointWithLog#KEPT_TIME}. Rule G22. Thread: any.
  */
-final class LogPieces {
+record LogPieces(Loops loops, int maxPieceBytes) {
   /** The time for which a node keeps a log after a piece was read. */
   private static final Duration READING_TIME = Duration.ofSeconds(30);
 
   /** Each value counts with this size for its frame. */
   private static final int VALUE_OVERHEAD_BYTES = 8;
-
-  private final Loops loops;
-  private final int maxPieceBytes;
-
-  LogPieces(NodeResources resources) {
-    this.loops = resources.loops();
-    this.maxPieceBytes = resources.options().maxFrameBytes() / 2;
-  }
 
   CompletableFuture<byte[]> read(Group group, long checkpoint, long after, int length) {
     GroupCheckpointing checkpointing = group.checkpointing();

@@ -1,7 +1,9 @@
 package io.github.skywalker.paxos.node.calls;
 
+import static io.github.skywalker.paxos.node.calls.LocalControl.failed;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.github.skywalker.api.BackupGuard;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ClusterControl.GroupSelection;
@@ -18,6 +20,7 @@ import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeControl;
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StopCheck;
@@ -25,12 +28,19 @@ import io.github.skywalker.paxos.controllers.health.NodeReporter;
 import io.github.skywalker.paxos.controllers.health.ReplicaCheck;
 import io.github.skywalker.paxos.controllers.health.ReportCodec;
 import io.github.skywalker.paxos.controllers.masters.MasterBalancer;
+import io.github.skywalker.paxos.controllers.time.TimeReset;
+import io.github.skywalker.paxos.controllers.versions.VersionRaiser;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.managed.ManagedNode;
+import io.github.skywalker.paxos.node.GroupRegistry;
+import io.github.skywalker.paxos.node.NodeGroups;
 import io.github.skywalker.paxos.node.NodePeers;
-import io.github.skywalker.paxos.node.peers.PeerAdmission;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Request;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.runtime.CallClock;
+import io.github.skywalker.paxos.runtime.Loops;
+import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.paxos.runtime.NodeLabels;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CheckStop;
@@ -38,9 +48,8 @@ import io.github.skywalker.proto.ControlAnswer;
 import io.github.skywalker.proto.ControlRequest;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.RunOperation;
-import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +59,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The control of a node. It passes the calls of an operator to this node or to others, and carries
@@ -72,16 +81,20 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
 
   private static final long TAKE_OVER_CHECK_NANOS = 20_000_000;
 
+  private static final String NO_STATE = "a witness has no state of the group. Use a full member";
+
   private final Node node;
   private final LocalControl local;
   private final int self;
+  private final NodeOptions options;
+  private final Loops loops;
+  private final NodePeers peers;
+  private final GroupRegistry groups;
+  private final @Nullable ManagedNode managed;
+  private final TimeReset timeReset;
+  private final LogPieces logs;
   private final NodeReporter reporter;
   private final ReplicaCheck replicas;
-  private final Supplier<SortedSet<Member>> known;
-  private final Grants grants;
-  private final PeerAdmission admission;
-  private final Clock nodeClock;
-  private final Duration lease;
   private final MasterBalancer balancer;
   private final ControlChannel channel;
   private final ImportRelay imports;
@@ -89,32 +102,28 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
   private final RunLoop loop;
   private final AtomicInteger waiting = new AtomicInteger();
 
-  /**
-   * Creates the control of a node.
-   *
-   * @param local carries out the orders for this node
-   * @param known returns the members and followers of all groups that are open on this node
-   */
+  /** Creates the control of a node, whose own orders {@code local} carries out. */
   public RemoteControl(
       Node node,
       LocalControl local,
       NodeReporter reporter,
-      ReplicaCheck replicas,
-      Supplier<SortedSet<Member>> known,
+      NodeResources resources,
       NodePeers peers,
-      MasterBalancer balancer,
-      NodeResources resources) {
+      NodeGroups groups,
+      @Nullable ManagedNode managed) {
     this.node = node;
     this.local = local;
     this.self = node.self().nodeId();
     this.reporter = reporter;
-    this.replicas = replicas;
-    this.known = known;
-    this.grants = peers.grants;
-    this.admission = peers.admission;
-    this.nodeClock = resources.clock();
-    this.lease = resources.options().lease();
-    this.balancer = balancer;
+    this.options = resources.options();
+    this.loops = resources.loops();
+    this.peers = peers;
+    this.groups = groups.registry;
+    this.managed = managed;
+    this.timeReset = new TimeReset(self, peers.clocks, resources.clock(), resources.labels());
+    this.logs = new LogPieces(loops, options.maxFrameBytes() / 2);
+    this.replicas = groups.monitors.replicas;
+    this.balancer = groups.balancer;
     this.clock = new CallClock(resources.world(), resources.loops().threadPrefix() + "control");
     this.loop = clock.loop();
     this.channel = new ControlChannel(peers, clock, resources.storage().boot());
@@ -130,28 +139,33 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
 
   @Override
   public Catalog catalog() {
-    Catalog catalog = local.catalog();
-    if (catalog == null) {
+    if (managed == null) {
       throw new NodeException(
           Status.INVALID_NODE,
           "This node is not part of a managed cluster: its options lack NodeOptions.managed");
     }
-    return catalog;
+    return managed.catalog();
   }
 
   @Override
   public LocalReplica replica(int group) {
-    return local.replica(group);
+    return new ReplicaCalls(group, groups, peers, managed);
   }
 
   @Override
   public CompletableFuture<String> backupStamp() {
-    return local.backupStamp();
+    if (options.witness()) {
+      return new Request(Operations.named("check-backup"), List.of(), 0)
+          .runThrough(node)
+          .thenApply(report -> report.rows().get(0).text("stamp"));
+    }
+    // A guard that throws refuses the backup too.
+    return CompletableFuture.completedFuture(options.backupGuard()).thenCompose(BackupGuard::stamp);
   }
 
   @Override
   public Map<String, String> attributes(int nodeId) {
-    return admission.attributesOf(nodeId);
+    return peers.admission.attributesOf(nodeId);
   }
 
   @Override
@@ -162,29 +176,76 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
   @Override
   public CompletableFuture<ControlResult> changeMembership(
       int group, long expectedVersion, List<MembershipChange> changes, boolean force) {
-    return local.changeMembership(group, expectedVersion, changes, force);
+    return local.inGroup(
+        group,
+        found ->
+            found
+                .membershipChanges()
+                .changeMembership(expectedVersion, changes, force)
+                .thenApply(BulkMembershipChange::result));
   }
 
   @Override
   public CompletableFuture<SortedMap<Integer, ControlResult>> changeEverywhere(
       MembershipChange change) {
-    return local.changeEverywhere(change, this);
+    OtherGroups others = new OtherGroups(this, loops.callbacks(), local::isManaged);
+    return local.inGroups(
+        group -> !local.isManaged(group.id()),
+        all ->
+            local
+                .bulkChange
+                .change(all, change)
+                .thenCompose(own -> others.addResults(own, change)));
   }
 
   @Override
   public CompletableFuture<String> foundCluster() {
-    return local.foundCluster();
+    return peers
+        .foundStaticGroups()
+        .thenCompose(
+            founded ->
+                managed == null
+                    ? completedFuture(options.clusterName())
+                    : managed.catalog().foundCluster());
   }
 
   @Override
-  public CompletableFuture<Void> createGroup(GroupOptions options) {
-    return local.createGroup(options);
+  public CompletableFuture<Void> createGroup(GroupOptions group) {
+    try {
+      options.checkFits(group);
+    } catch (IllegalArgumentException unfit) {
+      MachineLife.discard(group.id(), group.machines(), Labels.NONE);
+      throw unfit;
+    }
+    if (local.isManaged(group.id())) {
+      return refuseCreation(
+          group,
+          "the id "
+              + group.id()
+              + " belongs to the managed groups; create those with control().catalog()");
+    }
+    return groups.isClosed() ? refuseCreation(group, "the node was closed") : groups.create(group);
+  }
+
+  private CompletableFuture<Void> refuseCreation(GroupOptions group, String reason) {
+    MachineLife.discard(group.id(), group.machines(), Labels.NONE);
+    return failed(reason);
   }
 
   @Override
   public CompletableFuture<byte[]> readCheckpoint(
       int group, long instance, int file, long offset, int length) {
-    return local.readCheckpoint(group, instance, file, offset, length);
+    Group found = groups.getUnlessClosed(group);
+    if (found == null) {
+      return failed(groups.notOpen(group));
+    }
+    if (file == ClusterControl.LOG_FILE) {
+      return logs.read(found, instance, offset, length);
+    }
+    GroupCheckpointing kept = found.checkpointing();
+    return kept == null
+        ? failed("the node keeps its data in memory only")
+        : loops.readForBackup(() -> kept.sending().readForBackup(instance, file, offset, length));
   }
 
   @Override
@@ -194,56 +255,65 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
 
   @Override
   public CompletableFuture<Formats> finalizeUpgrade() {
-    return local.finalizeUpgrade();
+    return groups.isClosed() ? failed("the node was closed") : peers.formatUpgrade.begin();
   }
 
   @Override
   public CompletableFuture<ControlResult> resetTime(int group) {
-    return local.resetTime(group);
+    return local.inGroup(group, found -> timeReset.reset(found).thenApply(ControlResult::of));
   }
 
   @Override
   public List<MachineVersion> versions(int group) {
-    return local.versions(group);
+    return groups.find(group).versions().describe();
   }
 
   @Override
   public CompletableFuture<ControlResult> raiseVersions(int group) {
-    int host = local.hostOf(group);
+    int host = managed == null ? self : managed.requests().hostOf(group);
     return host == self
-        ? local.raiseVersions(group)
+        ? local.inGroup(group, VersionRaiser::raise)
         : new PeerControl(channel, host).raiseVersions(group);
   }
 
   @Override
   public CompletableFuture<FailedCommand> failedCommand(int group) {
-    return local.failedCommand(group);
+    Group found = groups.getUnlessClosed(group);
+    return found == null ? failed(groups.notOpen(group)) : found.failedCommands().describe();
   }
 
   @Override
   public CompletableFuture<ControlResult> skipCommand(
       int group, long instance, int command, Set<Integer> down) {
-    return local.skipCommand(group, instance, command, down);
+    return local.inGroup(group, found -> found.failedCommands().skip(instance, command, down));
   }
 
   @Override
   public CompletableFuture<Optional<Dispute>> dispute(int group) {
-    return local.dispute(group);
+    Group found = groups.getUnlessClosed(group);
+    if (found == null) {
+      return failed(groups.notOpen(group));
+    }
+    return found.isWitness() ? failed(NO_STATE) : completedFuture(found.disputes().describe());
   }
 
   @Override
   public CompletableFuture<ControlResult> resolveDispute(int group, int nodeId) {
-    return local.resolveDispute(group, nodeId);
+    return local.inGroup(
+        group,
+        found ->
+            found.isWitness()
+                ? completedFuture(ControlResult.of(Status.INVALID_NODE, NO_STATE))
+                : found.disputes().resolve(nodeId));
   }
 
   /* Requests of this node. */
 
   @Override
   public SortedSet<Member> nodes() {
-    SortedSet<Member> nodes = known.get();
-    Catalog catalog = local.catalog();
-    if (catalog != null) {
-      for (Layout.Host host : catalog.overview().nodes()) {
+    SortedSet<Member> nodes = peers.directory.nodes();
+    if (managed != null) {
+      for (Layout.Host host : managed.catalog().overview().nodes()) {
         nodes.removeIf(member -> member.nodeId() == host.member().nodeId());
         // A node may be stopped for good when it is drained.
         if (host.isUp() || host.state() == Layout.State.ACTIVE || host.replicas() > 0) {
@@ -257,12 +327,12 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
 
   @Override
   public boolean isWitness(int nodeId) {
-    return grants.isWitness(nodeId);
+    return peers.grants.isWitness(nodeId);
   }
 
   @Override
   public boolean hears(int nodeId) {
-    return nodeId == self || grants.hears(nodeId, nodeClock.nanos());
+    return nodeId == self || peers.grants.hears(nodeId, clock.nanos());
   }
 
   @Override
@@ -294,7 +364,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
   @Override
   public CompletableFuture<StopCheck> checkStop(int nodeId) {
     if (nodeId == self) {
-      return replicas.checkStop(loop, lease);
+      return replicas.checkStop(loop, options.lease());
     }
     ControlRequest.Builder request =
         ControlRequest.newBuilder().setCheckStop(CheckStop.getDefaultInstance());
@@ -319,7 +389,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
 
   @Override
   public CompletableFuture<ControlResult> moveMaster(int group, int nodeId) {
-    long deadline = nodeClock.nanos() + TAKE_OVER_LEASES * lease.toNanos();
+    long deadline = clock.nanos() + TAKE_OVER_LEASES * options.lease().toNanos();
     return transferAt(node.groups().contains(group) ? self : nodeId, group, nodeId, MAX_HOPS)
         .thenCompose(
             told ->
@@ -341,7 +411,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
             own -> {
               if (own.isOk()) {
                 return completedFuture(withDetail(own, ""));
-              } else if (nodeClock.nanos() - deadline >= 0) {
+              } else if (clock.nanos() - deadline >= 0) {
                 return completedFuture(
                     ControlResult.of(
                         Status.TIMEOUT,
@@ -366,7 +436,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
 
   private CompletableFuture<Void> pause() {
     CompletableFuture<Void> over = new CompletableFuture<>();
-    loop.at(nodeClock.nanos() + TAKE_OVER_CHECK_NANOS, () -> over.complete(null));
+    loop.at(clock.nanos() + TAKE_OVER_CHECK_NANOS, () -> over.complete(null));
     return over;
   }
 
@@ -452,7 +522,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
       }
       case CHECK_STOP ->
           replicas
-              .checkStop(loop, lease)
+              .checkStop(loop, options.lease())
               .thenApply(
                   check ->
                       done.addAllObstacles(
@@ -474,7 +544,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
         .thenApply(
             rows -> {
               rows.forEach(row -> answer.addRows(ControlCodec.write(row)));
-              return answer.build().getSerializedSize() <= local.maxAnswerBytes()
+              return answer.build().getSerializedSize() <= options.maxFrameBytes() / 2
                   ? answer
                   : refusal(
                       "the result of node "

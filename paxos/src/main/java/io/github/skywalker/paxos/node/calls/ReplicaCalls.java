@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param managed null if the node has only static groups
  */
-record ReplicaCalls(int group, GroupRegistry groups, NodePeers peers, @Nullable ManagedNode managed)
+public record ReplicaCalls(
+    int group, GroupRegistry groups, NodePeers peers, @Nullable ManagedNode managed)
     implements LocalReplica {
 
   private static final Duration LONGEST_READ = Duration.ofDays(1);

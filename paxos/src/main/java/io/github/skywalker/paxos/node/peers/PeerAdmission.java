@@ -12,10 +12,8 @@ import io.github.skywalker.proto.Heartbeat;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.RefusalKind;
 import io.github.skywalker.proto.StartRecord;
-import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.storage.node.PeerRecord;
-import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
@@ -87,14 +85,11 @@ public final class PeerAdmission implements Admission {
 
   private final NodeDirectory directory;
   private final NodeResources resources;
-  private final Labels labels;
   private final long recoveredBatch;
   private final RunLoop loop;
-  private final Clock clock;
   private final PeerLiveness liveness;
   private final OwnExclusion exclusion;
   private final Grants grants;
-  private final LogWriter writer;
   private final JoinedCluster cluster;
   private volatile @Nullable Visitors visitors;
 
@@ -114,21 +109,18 @@ public final class PeerAdmission implements Admission {
       NodeResources resources, OwnExclusion exclusion, Grants grants, JoinedCluster cluster) {
     this.cluster = cluster;
     this.resources = resources;
-    this.labels = resources.labels();
     this.directory = resources.storage().directory();
     this.recoveredBatch = resources.storage().log().recoveredBatch();
     this.loop = resources.loops().background();
-    this.clock = resources.clock();
     this.liveness = new PeerLiveness(resources);
     this.exclusion = exclusion;
     this.grants = grants;
-    this.writer = resources.writer();
   }
 
   /** Stores the reported batches of the peers periodically from now on. Thread: any. */
   public void storeLater() {
     loop.at(
-        clock.nanos() + STORE_PERIOD_NANOS,
+        resources.clock().nanos() + STORE_PERIOD_NANOS,
         () -> {
           storeReported();
           storeLater();
@@ -142,7 +134,7 @@ public final class PeerAdmission implements Admission {
 
   @Override
   public Labels labels() {
-    return labels;
+    return resources.labels();
   }
 
   @Override
@@ -192,7 +184,7 @@ public final class PeerAdmission implements Admission {
           exclusion.refused(refusal.getRefusalKind(), node);
       case LOG_TOO_SHORT -> {
         exclusion.refused(refusal.getRefusalKind(), node);
-        writer.noteLoss(refusal.getReportedBatch());
+        resources.writer().noteLoss(refusal.getReportedBatch());
       }
       case EARLIER_START_WANTED -> wanted.put(node, refusal.getWantedStart());
       case NEWER_FORMAT_WANTED -> follow(node, refusal.getWantedFormat());
@@ -326,7 +318,7 @@ public final class PeerAdmission implements Admission {
           "its version reads formats up to "
               + start.getNewestFormat()
               + ", and node "
-              + labels.ofNode(resources.nodeId())
+              + resources.labels().ofNode(resources.nodeId())
               + " uses format "
               + finalized
               + ": start it with a version that reads this format. All founders of a cluster need"
@@ -470,11 +462,6 @@ public final class PeerAdmission implements Admission {
   public long reportedBy(int node) {
     PeerRecord known = directory.peer(node);
     return Math.max(reported.getOrDefault(node, 0L), known == null ? 0 : known.batch());
-  }
-
-  /** Returns the stored record of a peer; null if it was never admitted. Thread: any. */
-  public @Nullable PeerRecord storedOf(int node) {
-    return directory.peer(node);
   }
 
   /** Stores the reported batches of all peers with one write. */
