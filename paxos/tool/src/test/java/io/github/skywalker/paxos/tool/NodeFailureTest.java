@@ -50,6 +50,15 @@ class NodeFailureTest {
     return GroupOptions.builder(id).foundingMembers(List.of(members)).machine(machine).build();
   }
 
+  private static void skipFailedCommand(Node node, int group) {
+    FailedCommand failed = node.control().failedCommand(group).join();
+    int number = failed.commands().get(0).number();
+    Await.slowly(30, "the skip")
+        .until(
+            () -> node.control().skipCommand(group, failed.instance(), number, Set.of()).join(),
+            result -> result.status() == Status.OK);
+  }
+
   @Test
   void aHaltedGroupIsFoundBesideOneWithoutMajority() throws Exception {
     Member absent = new Member(2, "127.0.0.1", FreePorts.find());
@@ -67,9 +76,10 @@ class NodeFailureTest {
       while (LocalReplica.of(node, 1).report().phase() != Phase.HALTED) {
         var unused = node.propose(1, new byte[1]).join();
       }
-      // The cluster has no format yet in which a replica can wait.
+      skipFailedCommand(node, 1);
       String failure = Await.seconds(30).until(() -> findFailure(node), Objects::nonNull);
-      assertTrue(failure.startsWith("group 1 has halted") && failure.contains("a test"), failure);
+      assertTrue(
+          failure.startsWith("group 1 has halted") && failure.contains("is skipped"), failure);
     }
   }
 
@@ -85,12 +95,7 @@ class NodeFailureTest {
       Await.seconds(30).until(() -> LocalReplica.of(node, 0).report().phase() == Phase.HALTED);
       assertNull(findFailure(node));
 
-      FailedCommand failed = node.control().failedCommand(0).join();
-      int number = failed.commands().get(0).number();
-      Await.slowly(30, "the skip")
-          .until(
-              () -> node.control().skipCommand(0, failed.instance(), number, Set.of()).join(),
-              result -> result.status() == Status.OK);
+      skipFailedCommand(node, 0);
       Await.seconds(30).until(() -> String.valueOf(findFailure(node)).contains("is skipped"));
     }
   }
