@@ -220,7 +220,7 @@ public final class LogWriter {
   }
 
   /**
-   * Closes the log like {@link #close()}, without waiting.
+   * Writes and syncs all queued records, and closes the log. Does not wait.
    *
    * @param done called on the loop when the log is closed, with the error or null; called at once
    *     if the writer was closed before
