@@ -7,7 +7,7 @@
   </appender>
 
   <!-- Hides warnings, because many tests cause failures on purpose. -->
-  <root level="ERROR">
+  <root level="${TEST_LOG_LEVEL:-ERROR}">
     <appender-ref ref="stderr"/>
   </root>
 </configuration>

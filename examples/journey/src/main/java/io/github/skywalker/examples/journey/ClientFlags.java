@@ -2,7 +2,10 @@ package io.github.skywalker.examples.journey;
 
 import io.github.skywalker.api.PasswordFile;
 import io.github.skywalker.examples.journey.client.RedisClient;
+import io.github.skywalker.examples.journey.protocol.AdminToken;
 import io.github.skywalker.examples.journey.server.cluster.Discovery;
+import io.github.skywalker.examples.journey.server.session.ClientAccess;
+import io.github.skywalker.examples.journey.server.session.ClientAccess.Encryption;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.examples.journey.server.session.IdleTimes;
 import io.netty.handler.ssl.ClientAuth;
@@ -20,12 +23,14 @@ import picocli.CommandLine.Option;
  */
 final class ClientFlags {
 
+  static final String NODES_ONLY = "--tls-nodes-only";
+
   @Option(
       names = "--requirepass",
       paramLabel = "PASSWORD",
       description =
-          "password that clients must send; other users of this computer can see it in the list of"
-              + " processes. Default: the environment variable "
+          "password that clients must send; a server then needs --tls. Other users of this computer"
+              + " can see it in the list of processes. Default: the environment variable "
               + RedisClient.PASSWORD_VARIABLE)
   private @Nullable String password;
 
@@ -71,6 +76,19 @@ final class ClientFlags {
   private @Nullable String certificates;
 
   @Option(
+      names = NODES_ONLY,
+      description = "use TLS only between the servers, and not on the client port")
+  private boolean hasPlainClients;
+
+  @Option(
+      names = "--protected-mode",
+      paramLabel = "yes|no",
+      description =
+          "whether a server without a password refuses the clients of other computers that have no"
+              + " certificate; default yes")
+  private @Nullable String protectedMode;
+
+  @Option(
       names = "--sentinel-name",
       paramLabel = "NAME",
       description = "name of the master for clients in Sentinel mode; default ${DEFAULT-VALUE}")
@@ -101,7 +119,10 @@ final class ClientFlags {
       throws IOException {
     if (certificates != null && !usesTls) {
       throw new IllegalArgumentException(
-          "--tls-auth-clients needs --tls-cert, --tls-key and --tls-ca");
+          "--tls-auth-clients needs --tls, or --tls-cert, --tls-key and --tls-ca");
+    } else if (hasPlainClients && (certificates != null || !usesTls)) {
+      throw new IllegalArgumentException(
+          NODES_ONLY + " needs --tls, and excludes --tls-auth-clients");
     }
     ClientAuth auth =
         switch (certificates == null ? "yes" : certificates.toLowerCase(Locale.ROOT)) {
@@ -120,7 +141,28 @@ final class ClientFlags {
         auth,
         new Discovery(
             announcedHost, announcedPort, sentinelName, disconnectsWhenDown, sentinelOffset),
-        new IdleTimes(keepaliveSeconds, timeoutSeconds));
+        new IdleTimes(keepaliveSeconds, timeoutSeconds),
+        access(null, false));
+  }
+
+  /**
+   * Returns the rules for access.
+   *
+   * @param allowsPlain whether the server has {@code --tls-allow-plain}
+   */
+  ClientAccess access(@Nullable AdminToken token, boolean allowsPlain) {
+    boolean isProtected = protectedMode == null || protectedMode.equalsIgnoreCase("yes");
+    if (!isProtected && !"no".equalsIgnoreCase(protectedMode)) {
+      throw new IllegalArgumentException(
+          "--protected-mode must be yes or no; got " + protectedMode);
+    }
+    Encryption usual = allowsPlain ? Encryption.OPTIONAL : Encryption.REQUIRED;
+    return new ClientAccess(isProtected, token, hasPlainClients ? Encryption.NONE : usual);
+  }
+
+  /** Whether {@code --tls-nodes-only} was given. */
+  boolean hasPlainClients() {
+    return hasPlainClients;
   }
 
   private String password() throws IOException {
@@ -166,6 +208,12 @@ final class ClientFlags {
     }
     if (certificates != null) {
       words.addAll(List.of("--tls-auth-clients", certificates));
+    }
+    if (hasPlainClients) {
+      words.add(NODES_ONLY);
+    }
+    if (protectedMode != null) {
+      words.addAll(List.of("--protected-mode", protectedMode));
     }
     if (!sentinelName.equals(Discovery.DEFAULT.sentinelName())) {
       words.addAll(List.of("--sentinel-name", sentinelName));

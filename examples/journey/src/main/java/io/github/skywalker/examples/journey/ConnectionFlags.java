@@ -5,6 +5,7 @@ import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.examples.journey.client.RedisClient;
 import io.github.skywalker.examples.journey.client.Servers;
+import io.github.skywalker.examples.journey.protocol.AdminToken;
 import io.github.skywalker.paxos.tool.TlsFlags;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options of the commands that connect to servers: the password and TLS. */
+/** The options of the commands that connect to servers: the password, the token and TLS. */
 final class ConnectionFlags {
 
   @Option(
@@ -39,6 +40,16 @@ final class ConnectionFlags {
       description = "ask for the password")
   private @Nullable String typed;
 
+  @Option(
+      names = "--admin-token-file",
+      paramLabel = "FILE",
+      description =
+          "file with the token that the commands of operators need; it replaces the password."
+              + " Default: the file in the environment variable "
+              + AdminToken.FILE_VARIABLE
+              + ", or admin-token in the folder of --tls")
+  private @Nullable Path tokenFile;
+
   @Mixin private TlsFlags tls = new TlsFlags();
 
   Servers.Connector connector() throws IOException {
@@ -47,10 +58,14 @@ final class ConnectionFlags {
     }
     TlsOptions options = tls.options();
     TlsFiles files = options == null ? null : TlsFiles.read(options);
+    return RedisClient.connector(files, password(), AdminToken.find(tokenFile, options));
+  }
+
+  private @Nullable String password() throws IOException {
     if (passwordFile != null) {
-      return RedisClient.connector(files, new String(new PasswordFile(passwordFile).read()));
+      return new String(new PasswordFile(passwordFile).read());
     }
     String given = typed != null ? typed : password;
-    return given == null ? RedisClient.connector(files) : RedisClient.connector(files, given);
+    return given != null ? given : System.getenv(RedisClient.PASSWORD_VARIABLE);
   }
 }

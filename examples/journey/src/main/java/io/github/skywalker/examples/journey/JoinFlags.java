@@ -11,10 +11,11 @@ import java.nio.channels.DatagramChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The command line options of a server in a managed cluster. */
+/** The command line options of a server in a managed cluster, and those for founding. */
 final class JoinFlags {
 
   static final int REPLICAS = 3;
@@ -56,13 +57,13 @@ final class JoinFlags {
 
   @Option(
       names = "--join-only",
-      description = "with --join: found a cluster only by \"journey shell init\", also on loopback")
+      description = "found a cluster only by \"journey shell init\", also on loopback")
   private boolean joinsOnly;
 
   @Option(
       names = "--found-at-once",
       description =
-          "with --join: found a cluster at once if the servers in --join are empty, without"
+          "found a cluster at once if its founders are empty, without"
               + " \"journey shell init\"; for tests, because lost disks then cause a second"
               + " cluster")
   private boolean foundsAtOnce;
@@ -70,16 +71,17 @@ final class JoinFlags {
   /** Checks the options. Returns null without {@code --join}. */
   @Nullable JoinOptions options() {
     if (join == null) {
-      if (zone != null || replicas != null || replaceAfter != null || joinsOnly) {
-        throw new IllegalArgumentException(
-            "--zone, --replicas, --replace-after and --join-only need --join");
-      }
-      if (foundsAtOnce) {
-        throw new IllegalArgumentException("--found-at-once needs --join");
+      if (zone != null || replicas != null || replaceAfter != null) {
+        throw new IllegalArgumentException("--zone, --replicas and --replace-after need --join");
       }
       return null;
     }
     return options(Address.parseAll(join), !joinsOnly);
+  }
+
+  /** Whether a founder needs no request; empty if that depends on its address. */
+  Optional<Boolean> mayFound() {
+    return joinsOnly || foundsAtOnce ? Optional.of(!joinsOnly) : Optional.empty();
   }
 
   /** Returns the options for other addresses than those of {@code --join}. */

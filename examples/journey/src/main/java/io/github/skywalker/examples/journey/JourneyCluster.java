@@ -10,16 +10,22 @@ import io.github.skywalker.examples.journey.client.Servers;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.keyspace.Slots;
+import io.github.skywalker.examples.journey.protocol.AdminToken;
+import io.github.skywalker.examples.journey.protocol.ClusterName;
 import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.journey.protocol.ServerCertificate;
+import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
 import io.github.skywalker.examples.service.cli.LaunchCommand;
 import io.github.skywalker.examples.service.cluster.ClusterPlan;
 import io.github.skywalker.examples.service.cluster.ClusterService;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.paxos.DataPaths;
+import io.github.skywalker.paxos.tool.CertificatesCommand;
 import io.github.skywalker.paxos.tool.TlsFlags;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,15 +35,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 
 /** The parts of {@code journey cluster} that are specific to journey. */
 final class JourneyCluster implements ClusterService {
 
   private static final int BASE_PORT = 7001;
+  private static final String HOST = "localhost";
+
+  /** The subdirectory of {@link #createCertificates}. */
+  private static final String TLS = "tls";
+
   private static final int ANSWER_MILLIS = 5000;
   private static final List<byte[]> CLUSTER_INFO = List.of(Bytes.of("CLUSTER"), Bytes.of("INFO"));
   private static final Pattern SERVED_SLOTS = Pattern.compile("cluster_slots_ok:(\\d+)");
@@ -47,11 +60,16 @@ final class JourneyCluster implements ClusterService {
   private final ClientFlags clients;
   private final Servers.Connector connector;
 
+  /** The token of the admin pages, if the servers have a password; otherwise null. */
+  private final @Nullable AdminToken token;
+
   JourneyCluster(
       ClusterPlan plan,
       @Nullable TlsOptions tls,
       ClientFlags clients,
+      @Nullable AdminToken token,
       Servers.Connector connector) {
+    this.token = token;
     this.clients = clients;
     this.plan = plan;
     this.tls = tls;
@@ -94,7 +112,7 @@ final class JourneyCluster implements ClusterService {
    * Gives the servers of a new managed cluster the ids 1, 2, 3, …. A server whose directory is
    * emptied later is a new node, and chooses a random id.
    */
-  static void assignIds(ClusterPlan plan) throws IOException {
+  static void assignIds(ClusterPlan plan, String name) throws IOException {
     if (!plan.isManaged()) {
       return;
     }
@@ -104,8 +122,25 @@ final class JourneyCluster implements ClusterService {
       }
     }
     for (int node = 1; node <= plan.nodes(); node++) {
-      MemberOptions.assignId(DataDirectory.of(plan.dataOf(node)), "", node);
+      MemberOptions.assignId(DataDirectory.of(plan.dataOf(node)), name, node);
     }
+  }
+
+  /** Creates or renews the certificates of servers that have a password, and got none. */
+  static void createCertificates(ClusterPlan plan) throws IOException {
+    String name =
+        plan.isManaged() ? Server.MANAGED_NAME : new ClusterName(plan.groups(), "").toString();
+    String nodes =
+        plan.isManaged()
+            ? HOST
+            : IntStream.rangeClosed(1, plan.nodes())
+                .mapToObj(node -> node + "=" + HOST)
+                .collect(joining(","));
+    CertificatesCommand command = new CertificatesCommand();
+    new CommandLine(command)
+        .setOut(new PrintWriter(Writer.nullWriter()))
+        .parseArgs("--dir=" + plan.data().resolve(TLS), "--cluster=" + name, "--node=" + nodes);
+    var unused = command.call();
   }
 
   /** Returns the arguments that every node of a plan needs. */
@@ -140,13 +175,26 @@ final class JourneyCluster implements ClusterService {
   public List<String> serverArguments(int node) {
     List<String> words = new ArrayList<>(requiredArguments(plan, node));
     words.addAll(TlsFlags.words(tls));
+    if (tls == null && token != null) {
+      String folder = "nodes/" + (plan.isManaged() ? HOST : Integer.toString(node));
+      words.addAll(
+          List.of(
+              "--tls",
+              plan.data().resolve(TLS).resolve(folder).toString(),
+              ClientFlags.NODES_ONLY));
+    }
     words.addAll(clients.words());
     return words;
   }
 
   @Override
   public Map<String, String> environment() {
-    return clients.environment();
+    Map<String, String> variables = new TreeMap<>(clients.environment());
+    if (token != null) {
+      // A server whose admin port is in use gets no option for the token.
+      variables.put(AdminToken.FILE_VARIABLE, token.file().toString());
+    }
+    return variables;
   }
 
   @Override
@@ -202,17 +250,18 @@ final class JourneyCluster implements ClusterService {
       shell.add("--servers");
       shell.add(String.join(",", plan.clientAddresses().stream().map(Addresses::show).toList()));
     }
-    if (clients.redisOptions().contains("--askpass")) {
-      shell.add("--askpass");
+    if (token != null) {
+      shell.addAll(List.of("--admin-token-file", token.file().toString()));
     }
-    shell.addAll(TlsFlags.words(tls));
+    TlsOptions ofClients = clients.hasPlainClients() ? null : tls;
+    shell.addAll(TlsFlags.words(ofClients));
     var first = plan.clientAddressOf(1);
     return String.format(
         "To use the cluster, run in another terminal%n  %s%nor%n  redis-cli -h %s -p %d%s%n",
         LaunchCommand.line(shell),
         first.getHostString(),
         first.getPort(),
-        redisOptions(tls) + clients.redisOptions());
+        redisOptions(ofClients) + clients.redisOptions());
   }
 
   /** Returns the options of redis-cli for TLS, each after a space. */

@@ -6,6 +6,7 @@ import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.examples.journey.client.RedisClient;
 import io.github.skywalker.examples.journey.client.Shell;
+import io.github.skywalker.examples.journey.protocol.AdminToken;
 import io.github.skywalker.examples.journey.protocol.ClusterName;
 import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
@@ -15,9 +16,12 @@ import io.github.skywalker.examples.service.cli.Program;
 import io.github.skywalker.examples.service.cluster.ClusterPlan;
 import io.github.skywalker.examples.service.cluster.ClusterProcesses;
 import io.github.skywalker.examples.service.net.Addresses;
+import io.github.skywalker.paxos.DataPaths;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.paxos.admin.AdminOptions;
 import io.github.skywalker.paxos.tool.AdminFlags;
+import io.github.skywalker.paxos.tool.CertificatesCommand;
+import io.github.skywalker.paxos.tool.PortFlags;
 import io.github.skywalker.paxos.tool.ServerLifetime;
 import io.github.skywalker.paxos.tool.TlsFlags;
 import java.io.IOException;
@@ -52,6 +56,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     subcommands = {
       BackupCommand.class,
+      CertificatesCommand.class,
       ImportCommand.class,
       JourneyLayout.FromBackup.class,
       JourneyLayout.FromManagedBackup.class,
@@ -129,10 +134,16 @@ final class Main {
         new InetSocketAddress(InetAddress.getLoopbackAddress(), plan.clientAddressOf(1).getPort()),
         clientOptions,
         files != null);
-    JourneyCluster.assignIds(plan);
-    var connector = RedisClient.connector(read, clientOptions.password());
+    JourneyCluster.assignIds(plan, ClusterOption.inCertificate(files).orElse(""));
+    String password = clientOptions.password();
+    if (files == null && !password.isEmpty()) {
+      JourneyCluster.createCertificates(plan);
+    }
+    AdminToken token =
+        password.isEmpty() ? null : new AdminToken(plan.data().resolve("admin-token"));
+    var connector = RedisClient.connector(clients.hasPlainClients() ? null : read, password, token);
     return new ClusterProcesses(
-            plan, new JourneyCluster(plan, files, clients, connector), System.out)
+            plan, new JourneyCluster(plan, files, clients, token, connector), System.out)
         .run();
   }
 
@@ -140,8 +151,8 @@ final class Main {
       mixinStandardHelpOptions = true,
       footer = {
         "Example:",
-        "  journey server --join a:7001,b:7001,c:7001 --data node",
-        "  journey server --id 1 --members 1=a:7001,2=b:7001,3=c:7001 --data node-1"
+        "  journey server --join a:7001,b:7001,c:7001 --tls tls/nodes/a --data node",
+        "  journey server --id 1 --members 1=a:7001,2=b:7001 --tls tls/nodes/1 --data n1"
       },
       description = "Runs one node of a cluster.")
   int server(
@@ -262,12 +273,13 @@ final class Main {
               defaultValue = "",
               showDefaultValue = CommandLine.Help.Visibility.NEVER,
               description =
-                  "name of the cluster, if \"journey restore\" or \"journey recover\" has made it;"
-                      + " the same on all nodes. A new server of a converted cluster needs its"
-                      + " whole name, such as journey-3-groups, if it cannot ask the other servers")
+                  "name of the cluster; the same on all nodes. A new server needs one beyond"
+                      + " loopback. Default: that in the data directory, or in the certificate."
+                      + " A whole name, such as journey-managed, is also accepted")
           String cluster,
       @Mixin ServerLifetime lifetime,
       @Mixin AdminFlags admin,
+      @Mixin PortFlags ports,
       @Mixin TlsFlags tls)
       throws IOException, InterruptedException {
     Path directory = DataDirectory.of(data).path();
@@ -284,6 +296,14 @@ final class Main {
         join == null
             ? null
             : address == null ? JoinFlags.ownAddress(join.join()) : Address.parse(address);
+    if (ports.allowsPlain() && files == null) {
+      throw new IllegalArgumentException("--tls-allow-plain needs --tls");
+    }
+    DataDirectory stored = new DataDirectory(directory);
+    boolean isNew = DataPaths.clusterName(stored.node()).isEmpty();
+    Optional<String> name = ClusterOption.resolve(cluster, stored, files, join != null);
+    Optional<Integer> knownGroups =
+        join == null && isNew ? ClusterOption.groups(cluster, groups) : groups;
     IntFunction<ServerOptions> withGroups =
         count ->
             (own == null
@@ -304,17 +324,26 @@ final class Main {
                     new ServerOptions.LogRetention(
                         checkpointInstances, keptInstances, digestInstances))
                 .withTls(files)
-                .withName(cluster);
-    ServerOptions options = withGroups.apply(groups.orElse(1));
-    Supplier<Optional<AdminOptions>> page = admin.options(options.self().host(), files);
-    ClientOptions clientOptions = clients.options(files != null, announcedHost, announcedPort);
+                .withConsent(
+                    new ServerOptions.Consent(
+                        ports.trustsNetwork(), ports.allowsPlain(), joining.mayFound()))
+                .withName(name.orElse(""));
+    ServerOptions options = withGroups.apply(knownGroups.orElse(1));
+    Supplier<Optional<AdminOptions>> page =
+        admin.asksForPort() ? admin.options(options.self().host(), files) : Optional::empty;
+    ClientOptions clientOptions =
+        clients
+            .options(files != null, announcedHost, announcedPort)
+            .withAccess(
+                clients.access(AdminToken.find(admin.tokenFile(), files), ports.allowsPlain()));
     checkProtection(options.clientAddress(), clientOptions, files != null);
+    PortProtection.checkNodePort(options, clientOptions, name.isPresent());
     Optional<ServerOptions> managed =
         join == null ? MemberOptions.inManagedCluster(options, clientOptions) : Optional.empty();
     if (managed.isPresent()) {
       options = managed.get();
       join = joining.options(MemberOptions.addresses(options), false);
-    } else if (groups.isEmpty()) {
+    } else if (knownGroups.isEmpty()) {
       options =
           withGroups.apply(
               join == null
@@ -328,6 +357,9 @@ final class Main {
         join == null
             ? Server.start(options, clientOptions, PaxosNode::start)
             : Server.join(options, join, clientOptions, PaxosNode::start);
+    if (isNew && managed.isEmpty()) {
+      FoundingAdvice.of(options, join, clientOptions).ifPresent(System.out::println);
+    }
     return lifetime.run(
         server.node(),
         server.node().self().nodeId(),

@@ -9,6 +9,7 @@ import io.github.skywalker.examples.journey.client.Servers;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.journey.server.ServerOptions;
+import io.github.skywalker.examples.journey.server.session.ClientAccess.Encryption;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.examples.service.net.Addresses;
 import java.io.IOException;
@@ -42,7 +43,10 @@ final class OtherServers {
       ClientOptions clients,
       BiFunction<Address, Fields, Optional<T>> reader)
       throws IOException {
-    TlsFiles tls = options.tls() == null ? null : TlsFiles.read(options.tls());
+    TlsFiles tls =
+        options.tls() == null || clients.access().encryption() == Encryption.NONE
+            ? null
+            : TlsFiles.read(options.tls());
     int ownOffset = options.clientPort() - options.self().port();
     for (int offset : new LinkedHashSet<>(List.of(ownOffset, Addresses.CLIENT_PORT_OFFSET))) {
       for (Address node : nodes) {

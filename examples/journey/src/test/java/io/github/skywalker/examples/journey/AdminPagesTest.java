@@ -105,7 +105,7 @@ final class AdminPagesTest {
   void wrongOptionsAreRefusedBeforeTheNodeStarts() throws Exception {
     assertTrue(error("--admin-port", "70000").contains("got \"70000\""));
     assertTrue(error("--admin-port", "host:x").contains("PORT or HOST:PORT"));
-    assertTrue(error("--admin-token-file", "x").contains("--admin-token-file needs --admin-port"));
+    assertTrue(error("--admin-read-token-file", "x").contains("-token-file needs --admin-port"));
     assertTrue(error("--admin-host-names", "x").contains("--admin-host-names needs --admin-port"));
     Path token = Files.writeString(directory.resolve("short"), "secret");
     String weak = error("--admin-port", "9001", "--admin-token-file", token.toString());

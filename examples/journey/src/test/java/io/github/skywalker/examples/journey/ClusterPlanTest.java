@@ -116,11 +116,11 @@ class ClusterPlanTest {
   void onlyTheServersOfANewClusterGetTheirNumbersAsIds() throws IOException {
     ClusterPlan plan = plan(OptionalInt.of(2), OptionalInt.empty(), OptionalInt.empty());
     Path second = DataDirectory.of(plan.dataOf(2)).node();
-    JourneyCluster.assignIds(plan);
+    JourneyCluster.assignIds(plan, "");
     assertEquals(2, DataPaths.nodeId(second));
 
     Files.move(plan.dataOf(2), directory.resolve("lost"));
-    JourneyCluster.assignIds(plan);
+    JourneyCluster.assignIds(plan, "");
     assertEquals(0, DataPaths.nodeId(second));
   }
 

@@ -47,7 +47,7 @@ class StartupMonitorTest {
         new StartupMonitor(
             plan,
             new JourneyCluster(
-                plan, null, new ClientFlags(), (address, timeoutMillis) -> new Connection()),
+                plan, null, new ClientFlags(), null, (address, timeoutMillis) -> new Connection()),
             out);
     assertTrue(monitor.await(() -> reports < 10));
     assertEquals(3, reports);

@@ -112,6 +112,16 @@ public final class AdminFlags {
                 checked.readTokenFile()));
   }
 
+  /** Returns the file of the token for changes, for a service that also uses it on its own port. */
+  public @Nullable Path tokenFile() {
+    return tokenFile;
+  }
+
+  /** Whether any option besides {@link #tokenFile} was given. */
+  public boolean asksForPort() {
+    return port != null || readTokenFile != null || !hostNames.isEmpty() || usesTls;
+  }
+
   private static Address parse(String text) {
     try {
       return Address.parse(text.contains(":") ? text : "127.0.0.1:" + text);

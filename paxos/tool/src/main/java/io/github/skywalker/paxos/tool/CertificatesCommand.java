@@ -40,11 +40,12 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "Examples:",
-      "  skywalker certificates --dir tls --cluster shop --node db1,db2,db3 --client app",
-      "  skywalker certificates --dir tls --node db4",
-      "  skywalker certificates --dir tls --revoke clients/app --client app"
+      "  ${ROOT-COMMAND-NAME} certificates --dir tls --cluster shop --node db1,db2,db3 --client"
+          + " app",
+      "  ${ROOT-COMMAND-NAME} certificates --dir tls --node db4",
+      "  ${ROOT-COMMAND-NAME} certificates --dir tls --revoke clients/app --client app"
     })
-final class CertificatesCommand implements Callable<Integer> {
+public final class CertificatesCommand implements Callable<Integer> {
 
   private static final Pattern STATIC_NODE = Pattern.compile("([1-9]\\d{0,9})=(.+)");
   private static final Pattern HOST_NAME = Pattern.compile("(\\*\\.)?\\w[\\w.-]{0,252}");
@@ -123,6 +124,9 @@ final class CertificatesCommand implements Callable<Integer> {
       paramLabel = "N",
       description = "time for which the new certificates are valid; default ${DEFAULT-VALUE}")
   private int days = 365;
+
+  /** Creates the command, which a service can add to its own. */
+  public CertificatesCommand() {}
 
   @Override
   public Integer call() throws IOException {

@@ -27,6 +27,16 @@ public final class PortFlags {
   /** Creates the options with their defaults. */
   public PortFlags() {}
 
+  /** Whether {@code --trusted-network} was given. */
+  public boolean trustsNetwork() {
+    return trustedNetwork;
+  }
+
+  /** Whether {@code --tls-allow-plain} was given. */
+  public boolean allowsPlain() {
+    return allowPlain;
+  }
+
   /** Sets {@link NodeOptions#trustedNetwork} and {@link NodeOptions#tlsAllowPlain}. */
   public NodeOptions.Builder applyTo(NodeOptions.Builder node) {
     return node.trustedNetwork(trustedNetwork).tlsAllowPlain(allowPlain);

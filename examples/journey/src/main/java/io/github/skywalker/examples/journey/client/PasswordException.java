@@ -13,4 +13,15 @@ final class PasswordException extends IOException {
             + "; give it with --pass-file, --pass or in the environment variable "
             + RedisClient.PASSWORD_VARIABLE);
   }
+
+  private PasswordException(Answer.Failure refusal) {
+    super(refusal.text());
+  }
+
+  /** Fails if an answer is the refusal of a server in protected mode. */
+  static void checkNotDenied(Answer answer) throws PasswordException {
+    if (answer instanceof Answer.Failure failure && failure.text().startsWith("DENIED")) {
+      throw new PasswordException(failure);
+    }
+  }
 }

@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.TlsFiles;
+import io.github.skywalker.examples.journey.protocol.AdminToken;
 import io.github.skywalker.examples.journey.protocol.ServerCertificate;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -57,28 +58,40 @@ public final class RedisClient implements Servers.Connection {
 
   /** Like {@link #connector(TlsFiles)}, with a password; null or empty for none. */
   public static Servers.Connector connector(@Nullable TlsFiles tls, @Nullable String password) {
+    return connector(tls, password, null);
+  }
+
+  /** Like {@link #connector(TlsFiles, String)}, with the token of an operator; null for none. */
+  public static Servers.Connector connector(
+      @Nullable TlsFiles tls, @Nullable String password, @Nullable AdminToken token) {
     return (address, timeoutMillis) -> {
       RedisClient client = connect(address, tls, timeoutMillis);
-      if (password != null && !password.isEmpty()) {
-        client.authenticate(password);
+      try {
+        if (password != null && !password.isEmpty() && !client.logIn("default", password)) {
+          throw new PasswordException("the password is wrong");
+        }
+        if (token != null) {
+          // A server that needs no token may know none. The others refuse an operator's commands.
+          var unused = client.logIn(AdminToken.USER, token.read());
+        }
+      } catch (IOException failure) {
+        client.close();
+        throw failure;
       }
       return client;
     };
   }
 
-  /** Sends AUTH with the user name, because a server without a password accepts only that form. */
-  private void authenticate(String password) throws IOException {
+  /**
+   * Sends AUTH with the user name, because a server without a password accepts only that form.
+   * Returns false if the password is wrong.
+   */
+  private boolean logIn(String user, String password) throws IOException {
     List<byte[]> words =
-        Stream.of("AUTH", "default", password).map(word -> word.getBytes(UTF_8)).toList();
-    try {
-      if (call(words, Servers.INSPECT_MILLIS) instanceof Answer.Failure failure
-          && failure.text().startsWith("WRONGPASS")) {
-        throw new PasswordException("the password is wrong");
-      }
-    } catch (IOException failure) {
-      close();
-      throw failure;
-    }
+        Stream.of("AUTH", user, password).map(word -> word.getBytes(UTF_8)).toList();
+    Answer answer = call(words, Servers.INSPECT_MILLIS);
+    PasswordException.checkNotDenied(answer);
+    return !(answer instanceof Answer.Failure failure && failure.text().startsWith("WRONGPASS"));
   }
 
   /** Connects to a server without TLS. */

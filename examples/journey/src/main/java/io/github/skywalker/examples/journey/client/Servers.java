@@ -234,6 +234,7 @@ public final class Servers implements AutoCloseable {
       if (answer instanceof Answer.Failure failure && failure.text().startsWith("NOAUTH")) {
         throw new PasswordException("the server needs a password");
       }
+      PasswordException.checkNotDenied(answer);
       return Answer.lines(answer);
     } catch (IllegalArgumentException unreadable) {
       throw new IOException("this is not a journey server", unreadable);

@@ -14,8 +14,7 @@ import java.util.regex.Pattern;
  * groups.
  *
  * @param groups the number of groups that share the keys
- * @param name the option {@code --cluster} of the nodes; empty unless the cluster was made from a
- *     backup or from the remaining nodes of another cluster
+ * @param name the name that the user has given to the cluster; may be empty
  */
 public record ClusterName(int groups, String name) {
 
@@ -27,10 +26,15 @@ public record ClusterName(int groups, String name) {
 
   /** Checks the name. The message names the option of the command line. */
   public ClusterName {
-    if (!name.matches("[A-Za-z0-9-]{0,100}")) {
+    if (!isSuffix(name)) {
       throw new IllegalArgumentException(
           "--cluster must have at most 100 letters, digits and dashes; got " + name);
     }
+  }
+
+  /** Whether a text can be the {@link #name}. */
+  public static boolean isSuffix(String text) {
+    return text.matches("[A-Za-z0-9-]{0,100}");
   }
 
   /** Parses the result of {@link #toString}; empty if the text has another format. */

@@ -7,15 +7,20 @@ import java.util.regex.Pattern;
 /** Recognizes the certificates of servers by the URI that they contain. */
 public final class ServerCertificate {
 
-  private static final Pattern URI =
-      Pattern.compile("skywalker://journey-(\\d+-groups|managed)(-[A-Za-z0-9-]+)?/node(/\\d+)?");
+  private static final Pattern URI = Pattern.compile("skywalker://([A-Za-z0-9-]+)/node(/\\d+)?");
 
   private ServerCertificate() {}
 
   /** Whether a certificate names servers of a static cluster, and none of a managed cluster. */
   public static boolean isOnlyStatic(X509Certificate certificate) {
     return isServer(certificate)
-        && !TlsFiles.uris(certificate).contains("skywalker://journey-managed/node");
+        && TlsFiles.uris(certificate).stream()
+            .map(URI::matcher)
+            .noneMatch(
+                uri ->
+                    uri.matches()
+                        && uri.group(2) == null
+                        && ClusterName.parse(uri.group(1)).isEmpty());
   }
 
   /**

@@ -263,8 +263,14 @@ final class Dispatcher {
     if (ofSubcommand != null) {
       return Request.text(Bytes.of(ofSubcommand));
     }
+    client.checkToken(services.clients.options());
     if (!client.isAuthenticated() && !entry.flags().contains("no_auth")) {
       return "NOAUTH Authentication required.";
+    }
+    if (name.equals("journey")
+        && !JourneyCommands.isForClients(call.keyword(1))
+        && !client.mayOperate(services.clients.options())) {
+      return JourneyCommands.NEEDS_TOKEN;
     }
     if (onlyReceives() && !name.endsWith("subscribe") && !WHILE_SUBSCRIBED.contains(name)) {
       return "ERR Can't execute '"

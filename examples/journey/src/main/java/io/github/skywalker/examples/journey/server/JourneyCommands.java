@@ -34,6 +34,12 @@ final class JourneyCommands {
   /** The log in which the admin port names its callers. */
   private static final Logger audit = LoggerFactory.getLogger("io.github.skywalker.audit");
 
+  static final String NEEDS_TOKEN =
+      "NOPERM this command is for operators, and the admin token is missing or wrong. Give journey"
+          + " the option --admin-token-file, or send AUTH operator TOKEN";
+
+  private static final Set<String> FOR_CLIENTS = Set.of("node", "members", "master", "health");
+
   private final Node node;
   private final Groups groups;
   private final BackupCommands backup;
@@ -48,6 +54,11 @@ final class JourneyCommands {
     this.node = groups.node();
     this.groups = groups;
     this.backup = new BackupCommands(groups);
+  }
+
+  /** Whether all clients may send a command, in lower case, because they find servers with it. */
+  static boolean isForClients(String what) {
+    return FOR_CLIENTS.contains(what);
   }
 
   /**

@@ -4,12 +4,16 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.Stay;
+import io.github.skywalker.examples.journey.server.session.ClientAccess.Encryption;
+import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.examples.journey.server.statistics.Statistics;
 import io.github.skywalker.examples.service.net.ClientPort;
 import io.github.skywalker.examples.service.net.ClientTls;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.util.concurrent.EventExecutor;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +30,12 @@ final class RedisProtocol implements ClientPort.Protocol {
     this.isSentinelPort = isSentinelPort;
     this.services = services;
     this.tls = tls;
+  }
+
+  /** Opens a port with this protocol. */
+  ClientPort open(InetSocketAddress address) throws IOException {
+    boolean needsTls = services.clients.options().access().encryption() == Encryption.REQUIRED;
+    return ClientPort.open(address, this, needsTls ? tls : null);
   }
 
   @Override
@@ -53,6 +63,13 @@ final class RedisProtocol implements ClientPort.Protocol {
                     : services.groups.access(loop, stay));
     client.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     Keepalive.set(client, services.clients.idleTimes().keepaliveSeconds());
+    ClientOptions options = services.clients.options();
+    if (tls != null && options.access().encryption() == Encryption.OPTIONAL) {
+      client.pipeline().addLast(new OptionalTls(tls));
+    }
+    if (options.password().isEmpty() && !options.trusts(client.remoteAddress())) {
+      client.pipeline().addLast(new ProtectedMode(tls != null));
+    }
     client.pipeline().addLast(new ClientConnection(client, services, access, tls, isSentinelPort));
   }
 

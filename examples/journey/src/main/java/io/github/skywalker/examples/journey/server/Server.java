@@ -16,6 +16,7 @@ import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.managed.HostedReplicas;
 import io.github.skywalker.examples.journey.server.managed.JoinOptions;
 import io.github.skywalker.examples.journey.server.managed.StaticOrigin;
+import io.github.skywalker.examples.journey.server.session.ClientAccess.Encryption;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.examples.journey.server.wire.Limits;
 import io.github.skywalker.examples.journey.store.Database;
@@ -110,6 +111,7 @@ public final class Server implements AutoCloseable {
       Path directory = options.data().resolve("journey");
       DataLock lock = DataLock.take(directory);
       closer.register(lock::close);
+      DataPaths.createPrivate(directory);
       DatabaseDirectory files = new DatabaseDirectory(directory, options.groups());
       if (DataPaths.isManaged(options.nodeDirectory())) {
         throw new IOException(
@@ -156,6 +158,7 @@ public final class Server implements AutoCloseable {
       Path directory = options.data().resolve("journey");
       DataLock lock = DataLock.take(directory);
       closer.register(lock::close);
+      DataPaths.createPrivate(directory);
       Optional<ClusterName> former = options.staticName();
       StaticOrigin origin =
           StaticOrigin.read(options.nodeDirectory(), former.map(ClusterName::groups).orElse(0));
@@ -189,6 +192,9 @@ public final class Server implements AutoCloseable {
           commonOptions(options).managed(managed.build()).maxFrameBytes(MANAGED_FRAME_BYTES);
       if (former.isEmpty()) {
         builder.clusterName(managedName(options.name()));
+        if (certifiesSuffix(options, options.name())) {
+          builder.tlsClusterName(options.name());
+        }
       } else {
         name(builder, options, former.get());
       }
@@ -281,7 +287,7 @@ public final class Server implements AutoCloseable {
       Discovery discovery = clientOptions.discovery();
       discovery.checkSentinelPort(options.clientPort());
       ClientTls tls =
-          options.tls() == null
+          options.tls() == null || clientOptions.access().encryption() == Encryption.NONE
               ? null
               : ClientTls.start(options.tls(), clientOptions.certificates());
       if (tls != null) {
@@ -290,8 +296,7 @@ public final class Server implements AutoCloseable {
       if (discovery.hasSentinelPort()) {
         closer.register(openSentinelPort(options.clientAddress(), discovery, services, tls)::close);
       }
-      clients =
-          ClientPort.open(options.clientAddress(), new RedisProtocol(services, tls, false), tls);
+      clients = new RedisProtocol(services, tls, false).open(options.clientAddress());
     } catch (IOException | RuntimeException failure) {
       services.close();
       node.close();
@@ -310,7 +315,7 @@ public final class Server implements AutoCloseable {
     InetSocketAddress address =
         new InetSocketAddress(clients.getHostString(), discovery.sentinelPort(clients.getPort()));
     try {
-      return ClientPort.open(address, new RedisProtocol(services, tls, true), tls);
+      return new RedisProtocol(services, tls, true).open(address);
     } catch (IOException failure) {
       throw new IOException(
           failure.getMessage()
@@ -325,6 +330,8 @@ public final class Server implements AutoCloseable {
             .dataDirectory(options.nodeDirectory())
             // Callbacks only hand a result to another thread, so they need no thread of their own.
             .callbackExecutor(Runnable::run)
+            .trustedNetwork(options.consent().trustsNetwork())
+            .tlsAllowPlain(options.consent().allowsPlain())
             .lease(options.lease())
             .masterPriority(options.masterPriority())
             .segmentBytes(
@@ -356,6 +363,7 @@ public final class Server implements AutoCloseable {
   /** Returns the options of a server with {@code --members}, without its groups. */
   private static NodeOptions.Builder staticNode(ServerOptions options) throws IOException {
     NodeOptions.Builder builder = commonOptions(options).self(options.self());
+    options.consent().mayFound().ifPresent(builder::mayFound);
     name(builder, options, new ClusterName(options.groups(), options.name()));
     return builder;
   }
@@ -378,9 +386,16 @@ public final class Server implements AutoCloseable {
   private static void name(NodeOptions.Builder builder, ServerOptions options, ClusterName name)
       throws IOException {
     builder.clusterName(name.toString());
-    if (options.tls() != null) {
+    if (certifiesSuffix(options, name.name())) {
+      builder.tlsClusterName(name.name());
+    } else if (options.tls() != null) {
       builder.tlsClusterName(name.in(TlsFiles.read(options.tls()).certificate()).toString());
     }
+  }
+
+  /** Whether the certificate has the name as the user gives it, without journey's prefix. */
+  private static boolean certifiesSuffix(ServerOptions options, String suffix) throws IOException {
+    return options.tls() != null && options.tls().clusterName().equals(Optional.of(suffix));
   }
 
   private static GroupOptions.Builder staticGroup(int id) {

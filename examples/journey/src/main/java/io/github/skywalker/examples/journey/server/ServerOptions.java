@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  * @param lease the lease of a master; after a failure, another node takes over when it has expired
  * @param retention when checkpoints are taken, and how much of the log is kept
  * @param tls the certificate files for both ports; null for connections without TLS
- * @param name the name of the cluster; empty unless it was made from a backup or from the remaining
- *     nodes of another cluster
+ * @param name the suffix in the name of the cluster; may be empty
  * @param masterPriority see {@link io.github.skywalker.api.NodeOptions#masterPriority}
+ * @param consent the defaults for safety that the user has changed
  */
 public record ServerOptions(
     Member self,
@@ -50,7 +50,20 @@ public record ServerOptions(
     LogRetention retention,
     @Nullable TlsOptions tls,
     String name,
-    int masterPriority) {
+    int masterPriority,
+    Consent consent) {
+
+  /**
+   * The defaults for safety that the user has changed.
+   *
+   * @param trustsNetwork see {@link io.github.skywalker.api.NodeOptions#trustedNetwork}
+   * @param allowsPlain see {@link io.github.skywalker.api.NodeOptions#tlsAllowPlain}
+   * @param mayFound whether a server with {@code --members} founds its cluster without a request;
+   *     empty if it does so only on loopback
+   */
+  public record Consent(boolean trustsNetwork, boolean allowsPlain, Optional<Boolean> mayFound) {
+    static final Consent NONE = new Consent(false, false, Optional.empty());
+  }
 
   /**
    * When checkpoints and digests are taken, and how much of the log is kept. An empty value leaves
@@ -112,7 +125,8 @@ public record ServerOptions(
         LogRetention.DEFAULT,
         null,
         "",
-        0);
+        0,
+        Consent.NONE);
   }
 
   /** Returns the options of a node that joins later. It is a follower until it is made a member. */
@@ -132,7 +146,8 @@ public record ServerOptions(
         LogRetention.DEFAULT,
         null,
         "",
-        0);
+        0,
+        Consent.NONE);
   }
 
   /**
@@ -163,7 +178,8 @@ public record ServerOptions(
         retention,
         files,
         name,
-        masterPriority);
+        masterPriority,
+        consent);
   }
 
   /**
@@ -187,7 +203,8 @@ public record ServerOptions(
         retention,
         tls,
         name,
-        masterPriority);
+        masterPriority,
+        consent);
   }
 
   /** Returns these options with other limits for the log. */
@@ -204,7 +221,8 @@ public record ServerOptions(
         limits,
         tls,
         name,
-        masterPriority);
+        masterPriority,
+        consent);
   }
 
   /** Returns these options with another name of the cluster. */
@@ -221,7 +239,8 @@ public record ServerOptions(
         retention,
         tls,
         cluster,
-        masterPriority);
+        masterPriority,
+        consent);
   }
 
   /** Returns these options with another priority as a master. */
@@ -238,7 +257,26 @@ public record ServerOptions(
         retention,
         tls,
         name,
-        priority);
+        priority,
+        consent);
+  }
+
+  /** Returns these options with other choices of the user. */
+  public ServerOptions withConsent(Consent given) {
+    return new ServerOptions(
+        self,
+        listen,
+        members,
+        followed,
+        data,
+        groups,
+        clientPort,
+        lease,
+        retention,
+        tls,
+        name,
+        masterPriority,
+        given);
   }
 
   /** Returns the address on which the server listens for clients. */

@@ -11,6 +11,7 @@ import io.github.skywalker.examples.journey.server.RawClient;
 import io.github.skywalker.examples.service.cli.LaunchCommand;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.paxos.tool.ServerLifetime;
+import io.github.skywalker.paxos.tool.TlsFlags;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.ServiceProcesses;
@@ -33,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -98,7 +100,18 @@ class SentinelClientsTest {
   @Tag("long")
   void clientsWithAPasswordSurviveTheDeathOfTheirServer() throws Exception {
     choosePorts();
-    String flags = "--sentinel-port-offset " + SENTINEL_OFFSET + " --id %d --members ";
+    TlsOptions nodes =
+        new TestAuthority("ours")
+            .issue(
+                directory.resolve("tls"),
+                IntStream.rangeClosed(1, 4)
+                    .mapToObj(id -> TlsOptions.nodeUri("shop", id))
+                    .toList());
+    String flags =
+        String.join(" ", TlsFlags.words(nodes))
+            + " --tls-nodes-only --sentinel-port-offset "
+            + SENTINEL_OFFSET
+            + " --id %d --members ";
     for (int id = 1; id <= 3; id++) {
       start(id, (flags + "1=%s,2=%s,3=%s").formatted(id, node(1), node(2), node(3)));
     }

@@ -3,8 +3,12 @@ package io.github.skywalker.examples.journey.server.session;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.examples.journey.server.cluster.Discovery;
+import io.github.skywalker.examples.service.net.Addresses;
 import io.netty.handler.ssl.ClientAuth;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.security.MessageDigest;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of the client port.
@@ -16,6 +20,7 @@ import java.security.MessageDigest;
  * @param certificates whether clients must present a certificate, if the server uses TLS
  * @param discovery how clients find this server and leave it
  * @param idleTimes the times for idle connections at the start
+ * @param access the further rules for clients and operators
  */
 public record ClientOptions(
     String password,
@@ -24,7 +29,8 @@ public record ClientOptions(
     long maxMemory,
     ClientAuth certificates,
     Discovery discovery,
-    IdleTimes idleTimes) {
+    IdleTimes idleTimes,
+    ClientAccess access) {
 
   public static final ClientOptions DEFAULT =
       new ClientOptions(
@@ -46,7 +52,7 @@ public record ClientOptions(
     }
   }
 
-  /** Creates options with the default times for idle connections. */
+  /** Creates options with the default times for idle connections, and the default access. */
   public ClientOptions(
       String password,
       boolean redirect,
@@ -54,7 +60,36 @@ public record ClientOptions(
       long maxMemory,
       ClientAuth certificates,
       Discovery discovery) {
-    this(password, redirect, maxClients, maxMemory, certificates, discovery, IdleTimes.DEFAULT);
+    this(
+        password,
+        redirect,
+        maxClients,
+        maxMemory,
+        certificates,
+        discovery,
+        IdleTimes.DEFAULT,
+        ClientAccess.DEFAULT);
+  }
+
+  /** Returns these options with other rules for access. */
+  public ClientOptions withAccess(ClientAccess rules) {
+    return new ClientOptions(
+        password, redirect, maxClients, maxMemory, certificates, discovery, idleTimes, rules);
+  }
+
+  /**
+   * Whether a client at an address may send all commands, also those of operators, without a
+   * password, a certificate or a token.
+   */
+  public boolean trusts(@Nullable SocketAddress client) {
+    return password.isEmpty()
+        && (!access.isProtected()
+            || (client instanceof InetSocketAddress known && Addresses.isLoopback(known)));
+  }
+
+  /** Checks the token of an operator. */
+  boolean acceptsToken(byte[] given) {
+    return access.token() != null && access.token().accepts(given);
   }
 
   /** Checks a password. The time taken does not depend on the correct password. */

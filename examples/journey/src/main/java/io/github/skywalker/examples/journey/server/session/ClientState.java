@@ -53,6 +53,10 @@ public final class ClientState {
   private volatile boolean isMonitor;
   private volatile int database;
   private boolean isAuthenticated;
+
+  /** The token with which the client has logged in as an operator, or null. */
+  private byte @Nullable [] token;
+
   private final boolean isOnSentinelPort;
   private ReplyMode replyMode = ReplyMode.ON;
 
@@ -205,7 +209,22 @@ public final class ClientState {
     return isAuthenticated;
   }
 
-  void authenticated() {
+  /** Logs an operator out whose token has been replaced or deleted. */
+  public void checkToken(ClientOptions options) {
+    if (token != null && !options.acceptsToken(token)) {
+      token = null;
+      isAuthenticated = options.password().isEmpty();
+    }
+  }
+
+  /** Whether the client may send the commands of operators. */
+  public boolean mayOperate(ClientOptions options) {
+    return token != null || options.trusts(channel.remoteAddress());
+  }
+
+  /** Logs the client in, with the token of an operator, or with null as the default user. */
+  void authenticated(byte @Nullable [] shownToken) {
+    token = shownToken;
     isAuthenticated = true;
   }
 
@@ -325,6 +344,7 @@ public final class ClientState {
   /** Executes RESET on this state. The name and version of the client library are kept. */
   void reset(boolean needsNoPassword) {
     isAuthenticated = needsNoPassword;
+    token = null;
     isReadOnly = false;
     isMonitor = false;
     replyMode = ReplyMode.ON;

@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.server.session;
 
 import io.github.skywalker.examples.journey.commands.DatabaseCommands;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
+import io.github.skywalker.examples.journey.protocol.AdminToken;
 import io.github.skywalker.examples.journey.server.cluster.ClusterCommands;
 import io.github.skywalker.examples.journey.server.cluster.Role;
 import io.github.skywalker.examples.journey.server.cluster.Sentinel;
@@ -21,7 +22,7 @@ public final class ConnectionCommands {
   private static final String WRONG_PASSWORD =
       "WRONGPASS invalid username-password pair or user is disabled.";
 
-  /** The name of the only user. */
+  /** The name of the user that all clients share. */
   private static final String DEFAULT_USER = "default";
 
   private final Groups groups;
@@ -114,9 +115,10 @@ public final class ConnectionCommands {
   }
 
   private boolean logIn(String user, byte[] password, ClientState client) {
-    boolean isRight = user.equals(DEFAULT_USER) && options.accepts(password);
+    boolean isOperator = user.equals(AdminToken.USER) && options.acceptsToken(password);
+    boolean isRight = isOperator || (user.equals(DEFAULT_USER) && options.accepts(password));
     if (isRight) {
-      client.authenticated();
+      client.authenticated(isOperator ? password : null);
     }
     return isRight;
   }
