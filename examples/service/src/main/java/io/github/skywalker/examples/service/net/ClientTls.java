@@ -2,27 +2,33 @@ package io.github.skywalker.examples.service.net;
 
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * TLS 1.2 and 1.3 for the client port. Changed certificate files are read again while the server
- * runs.
+ * runs. A connection ends when the certificate of its client expires, is revoked, or loses its
+ * authority. It outlasts a renewal of the server's certificate, because clients of other makers may
+ * not repeat their calls.
  */
 public final class ClientTls implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ClientTls.class);
 
-  private static final int REFRESH_SECONDS = 5;
+  private static final int REFRESH_SECONDS = 2;
 
   /**
    * The highest number of messages that are logged. Each message is logged only once, but clients
@@ -33,6 +39,10 @@ public final class ClientTls implements AutoCloseable {
   private final TlsFiles files;
   private final ClientAuth certificates;
   private final Set<String> logged = ConcurrentHashMap.newKeySet();
+
+  /** The open connections whose handshake is complete. */
+  private final Map<Channel, SSLEngine> connections = new ConcurrentHashMap<>();
+
   private final ScheduledExecutorService reader =
       Executors.newSingleThreadScheduledExecutor(
           task -> {
@@ -62,7 +72,8 @@ public final class ClientTls implements AutoCloseable {
     return new ClientTls(TlsFiles.read(options), certificates);
   }
 
-  private void refresh() {
+  /** Reads changed files, and checks the certificates of all clients. */
+  void refresh() {
     try {
       files.refresh();
     } catch (IOException invalid) {
@@ -71,6 +82,18 @@ public final class ClientTls implements AutoCloseable {
               + invalid.getMessage());
     } catch (RuntimeException | Error failure) { // The executor would hide it, and end this task.
       log.error("Cannot check the TLS files for changes", failure);
+    }
+    connections.forEach(this::checkClient);
+  }
+
+  private void checkClient(Channel connection, SSLEngine engine) {
+    try {
+      files.checkPeer(engine);
+    } catch (SSLPeerUnverifiedException none) {
+      connections.remove(connection); // The handshake has allowed a client without a certificate.
+    } catch (CertificateException invalid) {
+      logOnce("Closed a connection whose certificate is no longer valid: " + invalid.getMessage());
+      var unused = connection.close();
     }
   }
 
@@ -81,7 +104,22 @@ public final class ClientTls implements AutoCloseable {
     if (certificates != ClientAuth.REQUIRE) {
       engine.setWantClientAuth(certificates == ClientAuth.OPTIONAL);
     }
-    return new SslHandler(engine);
+    SslHandler handler = new SslHandler(engine);
+    handler
+        .handshakeFuture()
+        .addListener(
+            done -> {
+              if (done.isSuccess()) {
+                watch(handler.handshakeFuture().getNow(), engine);
+              }
+            });
+    return handler;
+  }
+
+  private void watch(Channel connection, SSLEngine engine) {
+    connections.put(connection, engine);
+    connection.closeFuture().addListener(closed -> connections.remove(connection));
+    checkClient(connection, engine); // TLS does not check the certificate of a resumed session.
   }
 
   /** Logs that the TLS handshake of a client has failed. */
