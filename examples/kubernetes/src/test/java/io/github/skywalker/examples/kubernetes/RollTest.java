@@ -43,6 +43,7 @@ final class RollTest {
   private volatile int status = 200;
   private volatile String disputes = "0";
   private volatile boolean isReady = true;
+  private volatile boolean isRunning = true;
   private volatile boolean isEvicted;
 
   @BeforeEach
@@ -67,7 +68,7 @@ final class RollTest {
 
   private void answer(HttpExchange call) throws IOException {
     String path = call.getRequestURI().getPath();
-    if (path.equals(PODS + "/" + adminPort + "/proxy/health/disputes")) {
+    if (call.getRequestURI().toString().equals(PODS + "/" + adminPort + "/proxy/health/disputes")) {
       send(call, status, "text/plain", disputes + "\n");
       questions.incrementAndGet();
     } else if (path.contains("/proxy/")) {
@@ -101,9 +102,13 @@ final class RollTest {
           {'apiVersion': 'v1', 'kind': 'PodList', 'items': [
             {'metadata': {'name': 'db-0', 'uid': 'pod', 'ownerReferences': [{'uid': 'set'}],
                           'labels': {'controller-revision-hash': '%s'}},
-             'status': {'conditions': [{'type': 'Ready', 'status': '%s'}]}}]}\
+             'status': {'conditions': [{'type': 'Ready', 'status': '%s'}],
+                        'containerStatuses': [{'state': {'%s': {'reason': 'test'}}}]}}]}\
           """
-              .formatted(isEvicted ? "new" : "old", isReady || isEvicted ? "True" : "False");
+              .formatted(
+                  isEvicted ? "new" : "old",
+                  isReady || isEvicted ? "True" : "False",
+                  isRunning ? "running" : "waiting");
       default -> "{}";
     };
   }
@@ -184,13 +189,14 @@ final class RollTest {
   }
 
   @Test
-  void aPodThatCannotBeAskedIsRestartedOnlyWhenItIsUnready() throws Exception {
+  void aPodThatCannotBeAskedIsRestartedOnlyWhenNothingRunsInIt() throws Exception {
+    isReady = false;
     adminPort = "https:db-0:9443";
     status = 503;
     Process process = start("--admin-port=https:9443");
     assertWaits("pods/proxy");
 
-    isReady = false;
+    isRunning = false;
 
     assertEnds(process);
   }

@@ -194,11 +194,11 @@ final class Routes {
   }
 
   private CompletableFuture<Response> route(FullHttpRequest request, String caller, Given given) {
+    QueryStringDecoder query = new QueryStringDecoder(request.uri());
     Optional<String> wrongHost = guard.hostRefusal(request.headers());
-    if (wrongHost.isPresent() && !request.uri().equals(DISPUTES)) {
+    if (wrongHost.isPresent() && !query.rawPath().equals(DISPUTES)) {
       return refuse(request, MISDIRECTED_REQUEST, wrongHost.get());
     }
-    QueryStringDecoder query = new QueryStringDecoder(request.uri());
     String path = query.path();
     Operation operation = null;
     if (path.startsWith(OPERATIONS)) {

@@ -112,6 +112,7 @@ final class DisputesProbeTest {
                 return LocalReplica.of(first, GROUP).report().dispute().isPresent();
               });
       assertEquals("1", disputes(server));
+      assertTrue(get(server, "/health/disputes?timeout=20s").startsWith("HTTP/1.1 200 "));
       assertTrue(get(server, "/health/disputes/../../metrics").startsWith("HTTP/1.1 421 "));
 
       first.propose(GROUP, new byte[0]).join();
