@@ -246,6 +246,40 @@ public final class TlsFiles {
     return PemFile.of(file, PemFile.textOf(file)).certificates();
   }
 
+  /**
+   * Returns the context for a client without a certificate of its own, such as a caller of the
+   * admin port. It trusts the authorities in a file, and refuses the certificates that it revokes.
+   *
+   * @throws IOException if the file cannot be used; the message names it
+   */
+  public static SSLContext trusting(Path authorities) throws IOException {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      PemFile file = PemFile.of(authorities, PemFile.textOf(authorities));
+      context.init(null, trust(file).getTrustManagers(), null);
+      return context;
+    } catch (GeneralSecurityException unusable) {
+      throw new IOException(
+          "The certificates in " + authorities + " cannot be used: " + unusable.getMessage(),
+          unusable);
+    }
+  }
+
+  private static TrustManagerFactory trust(PemFile authorities)
+      throws IOException, GeneralSecurityException {
+    KeyStore trusted = emptyStore();
+    for (X509Certificate each : authorities.certificates()) {
+      trusted.setCertificateEntry("authority-" + trusted.size(), each);
+    }
+    PKIXBuilderParameters rules = new PKIXBuilderParameters(trusted, null);
+    // As by default, the JDK asks the authorities about revocations only if this property is set.
+    rules.setRevocationEnabled(Boolean.getBoolean("com.sun.net.ssl.checkRevocation"));
+    rules.addCertPathChecker(new Revocations(authorities.revocations()));
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(new CertPathTrustManagerParameters(rules));
+    return trust;
+  }
+
   private Material material(List<String> texts) throws IOException {
     List<X509Certificate> chain =
         chain(PemFile.of(options.certificate(), texts.get(0)).certificates());
@@ -262,16 +296,7 @@ public final class TlsFiles {
       KeyManagerFactory keys =
           KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
       keys.init(mine, NO_PASSWORD);
-      KeyStore trusted = emptyStore();
-      for (int i = 0; i < authorities.size(); i++) {
-        trusted.setCertificateEntry("authority-" + i, authorities.get(i));
-      }
-      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      PKIXBuilderParameters rules = new PKIXBuilderParameters(trusted, null);
-      // As by default, the JDK asks the authorities about revocations only if this property is set.
-      rules.setRevocationEnabled(Boolean.getBoolean("com.sun.net.ssl.checkRevocation"));
-      rules.addCertPathChecker(new Revocations(authorityFile.revocations()));
-      trust.init(new CertPathTrustManagerParameters(rules));
+      TrustManagerFactory trust = trust(authorityFile);
       SSLContext context = SSLContext.getInstance(PROTOCOL);
       context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
       return new Material(

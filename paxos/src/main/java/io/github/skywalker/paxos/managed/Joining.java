@@ -531,10 +531,13 @@ final class Joining {
     waitsFor = reason;
     if (cluster.card() == null && !isStoring && clock.nanos() - reportedAt >= REPORT_NANOS) {
       reportedAt = clock.nanos();
-      log.info(
-          "Node {} has no cluster yet, and asks its join addresses for one. Their state: {}.",
-          resources.options().self(),
-          reason);
+      String line =
+          "Node {} has no cluster yet, and asks its join addresses for one. Their state: {}.";
+      if (mayFound) {
+        log.info(line, resources.options().self(), reason);
+      } else { // An operator may have to act.
+        log.warn(line, resources.options().self(), reason);
+      }
     }
   }
 

@@ -8,13 +8,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.util.List;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -71,7 +66,7 @@ public final class AdminAccess implements Transport {
           new AdminClient(
               all,
               tokenFile == null ? null : token(tokenFile),
-              authority == null ? null : trust(authority));
+              authority == null ? null : TlsFiles.trusting(authority));
     }
     return client;
   }
@@ -109,24 +104,5 @@ public final class AdminAccess implements Transport {
               + " must be the token: printable ASCII characters without blanks.");
     }
     return token;
-  }
-
-  private static SSLContext trust(Path file) throws IOException {
-    try {
-      KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-      trusted.load(null, null);
-      for (Certificate each : TlsFiles.readCertificates(file)) {
-        trusted.setCertificateEntry("authority-" + trusted.size(), each);
-      }
-
-      TrustManagerFactory managers = TrustManagerFactory.getInstance("PKIX");
-      managers.init(trusted);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, managers.getTrustManagers(), null);
-      return context;
-    } catch (GeneralSecurityException unusable) {
-      throw new IOException(
-          "The certificates in " + file + " cannot be used: " + unusable.getMessage(), unusable);
-    }
   }
 }

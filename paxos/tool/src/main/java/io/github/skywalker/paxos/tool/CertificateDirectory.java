@@ -123,13 +123,25 @@ final class CertificateDirectory {
     return cluster;
   }
 
+  static boolean hasTokens(String folder) {
+    return folder.startsWith(NODES + "/");
+  }
+
   /** Whether a folder has ever got a certificate. */
   boolean hasIssued(String folder) {
     return Files.isDirectory(issued.resolve(folder));
   }
 
-  /** Revokes all certificates of a folder. {@link #writeCommonFiles} must follow. */
+  /**
+   * Revokes all certificates of a folder. That of a node also has the tokens, so they are replaced.
+   * {@link #writeCommonFiles} must follow.
+   */
   void revoke(String folder) throws IOException {
+    if (hasTokens(folder)) {
+      for (String name : TOKENS) {
+        Files.deleteIfExists(top.resolve(name));
+      }
+    }
     for (Path each : entries(issued.resolve(folder))) {
       Files.move(each, createFolder(revoked).resolve(each.getFileName()), ATOMIC_MOVE);
     }

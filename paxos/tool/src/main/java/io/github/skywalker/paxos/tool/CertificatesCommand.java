@@ -193,6 +193,12 @@ public final class CertificatesCommand implements Callable<Integer> {
               + " all nodes and clients.%n",
           TlsOptions.inFolder(directory).authority());
     }
+    if (revoked.stream().anyMatch(CertificateDirectory::hasTokens)) {
+      out.printf(
+          "The revoked folder had the tokens of the admin ports, so they are new. Copy the folders"
+              + " of all other nodes again, and give %s to Prometheus.%n",
+          directory.resolve("read-token"));
+    }
   }
 
   private List<Owner> owners() {

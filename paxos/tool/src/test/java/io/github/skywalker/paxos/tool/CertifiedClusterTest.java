@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.tool;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Node;
@@ -32,13 +33,18 @@ class CertifiedClusterTest {
   @TempDir Path directory;
 
   private void run(String line) {
+    run(line, 0, "");
+  }
+
+  private void run(String line, int status, String part) {
     StringWriter said = new StringWriter();
     PrintWriter out = new PrintWriter(said);
     String[] words =
         Stream.of(line.split(" "))
             .map(word -> word.startsWith("tls") ? directory.resolve(word).toString() : word)
             .toArray(String[]::new);
-    assertEquals(0, Main.program(null).setOut(out).setErr(out).execute(words), said::toString);
+    assertEquals(status, Main.program(null).setOut(out).setErr(out).execute(words), said::toString);
+    assertTrue(said.toString().contains(part), said::toString);
   }
 
   private TlsOptions folder(String name) {
@@ -80,6 +86,13 @@ class CertifiedClusterTest {
       try (Client renewed = Client.builder(address).tls(folder("tls/clients/app")).connect()) {
         assertEquals(1, renewed.nodes().join().size());
       }
+
+      Files.copy(directory.resolve("tls/ca.pem"), directory.resolve("tls-old-ca"));
+      Files.copy(directory.resolve("tls/admin-token"), directory.resolve("tls-old-token"));
+      run("certificates --dir tls --revoke nodes/db1", 0, "tokens of the admin ports");
+      String call = "pause-moves --admin localhost:" + adminPort;
+      run(call + " --admin-ca tls-old-ca --admin-token-file tls-old-token", 1, "token");
+      run(call + " --admin-ca tls/ca.pem --admin-token-file tls/admin-token", 3, "revoked");
     }
   }
 }
