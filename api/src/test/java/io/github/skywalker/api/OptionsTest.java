@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +33,10 @@ class OptionsTest {
     assertFalse(at.apply("127.0.0.1:1").listen(new InetSocketAddress(1)).build().mayFound());
     assertFalse(at.apply("192.0.2.1:1").build().mayFound());
     assertFalse(
-        at.apply("192.0.2.1:1").listen(new InetSocketAddress("127.0.0.1", 1)).build().mayFound(),
+        at.apply("192.0.2.1:1")
+            .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1))
+            .build()
+            .mayFound(),
         "behind a proxy");
     assertTrue(at.apply("192.0.2.1:1").mayFound(true).build().mayFound());
   }

@@ -12,6 +12,7 @@ import io.github.skywalker.api.TestAuthority;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.paxos.node.PortCheck;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,7 +99,9 @@ final class OpenPortTest {
     assertEquals("skywalker", name(at("127.0.0.1")));
     assertEquals("skywalker", name(at("::1")));
     assertEquals(
-        "skywalker", name(at("192.0.2.1").listen(new InetSocketAddress("127.0.0.1", 7001))));
+        "skywalker",
+        name(
+            at("192.0.2.1").listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 7001))));
   }
 
   @Test

@@ -3,12 +3,14 @@ package io.github.skywalker.paxos.group;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.Membership;
+import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.network.Flow;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.protocol.core.Message.Learned;
+import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.runtime.PacedQueue;
@@ -25,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +49,29 @@ public final class CatchUpServer {
 
   /** Streams that have ended are removed when there are more than this many. */
   private static final int KEPT_STREAMS = 1024;
+
+  /** Decides whether a node is offered a checkpoint. */
+  interface Offers {
+    /**
+     * Runs an offer, unless it would replace a state that has waited at a command and can still
+     * catch up from a log. Rule K7.
+     *
+     * @param from the first instance that the node has asked for
+     * @param later runs the offer if a survey precedes it
+     */
+    void unlessLogIsKept(int node, long from, Runnable offer, Executor later);
+  }
+
+  /** The replica whose values are sent. */
+  record Source(
+      int id,
+      boolean isWitness,
+      ReplicaStatus status,
+      LifeLoop life,
+      Applier applier,
+      Offers offers,
+      @Nullable GroupCheckpointing checkpointing,
+      Grants grants) {}
 
   private record Receiver(int group, int node) {}
 
@@ -79,7 +105,7 @@ public final class CatchUpServer {
   }
 
   /** Answers a request with the values of a replica, except those that are on their way. */
-  synchronized void serve(ReplicaParts group, int node, Learned answer) {
+  synchronized void serve(Source group, int node, Learned answer) {
     if (withholdsLog(group, node, answer.first())) {
       return;
     }
@@ -102,11 +128,11 @@ public final class CatchUpServer {
   }
 
   /** Answers a request from the log. */
-  synchronized void serve(ReplicaParts group, int node, long from, long upTo) {
+  synchronized void serve(Source group, int node, long from, long upTo) {
     if (!withholdsLog(group, node, from)) {
       Receiver to = new Receiver(group.id(), node);
       if (from > store.cleanedUpTo(to.group)) {
-        readers.asked(to.group, node, from, group.view().chosenUpTo());
+        readers.asked(to.group, node, from, group.status().view().chosenUpTo());
       }
       readLater(group, to, asked(to, from), upTo);
     }
@@ -118,7 +144,7 @@ public final class CatchUpServer {
    *
    * @return whether the request must not be answered from the log
    */
-  private boolean withholdsLog(ReplicaParts group, int node, long from) {
+  private boolean withholdsLog(Source group, int node, long from) {
     LifeView life = group.life().view();
     Decision decision = life.dispute().decision();
     GroupCheckpointing checkpointing = group.checkpointing();
@@ -126,7 +152,7 @@ public final class CatchUpServer {
         || decision.round() == 0
         || checkpointing == null
         || group.isWitness()
-        || group.services().peers().grants().isWitness(node)) {
+        || group.grants().isWitness(node)) {
       return false;
     }
     if (checkpointing.checkpoints().newest() < Math.max(1, decision.instance())
@@ -156,7 +182,7 @@ public final class CatchUpServer {
     return stream;
   }
 
-  private void readLater(ReplicaParts group, Receiver to, ValueStream stream, long upTo) {
+  private void readLater(Source group, Receiver to, ValueStream stream, long upTo) {
     boolean isWanted = stream.next() <= upTo && stream.room(flow.bulk(to.node)) > 0;
     if (isWanted && reading.put(stream, upTo) == null) {
       Runnable dequeued = readers.queued(to.group, to.node);
@@ -169,7 +195,7 @@ public final class CatchUpServer {
     }
   }
 
-  private void readAndSend(ReplicaParts group, Receiver to, ValueStream stream) {
+  private void readAndSend(Source group, Receiver to, ValueStream stream) {
     long from;
     long upTo;
     int room;
@@ -199,7 +225,7 @@ public final class CatchUpServer {
         return; // A later request was answered meanwhile, or has its own task.
       }
       if (!piece.values.isEmpty()) {
-        send(group, to, stream, piece, upTo, group.view().founding());
+        send(group, to, stream, piece, upTo, group.status().view().founding());
         readLater(group, to, stream, upTo);
       }
       if (!stream.isEmpty()) {
@@ -209,11 +235,11 @@ public final class CatchUpServer {
     GroupCheckpointing checkpointing = group.checkpointing();
     if (checkpointing != null) {
       Runnable offer = () -> checkpointing.sending().offer(to.node, from);
-      group.survey().unlessLogIsKept(to.node, from, offer, pace.of(BackgroundJob.CATCH_UP));
+      group.offers().unlessLogIsKept(to.node, from, offer, pace.of(BackgroundJob.CATCH_UP));
     }
   }
 
-  private void read(ReplicaParts group, long from, long upTo, Piece into) throws IOException {
+  private void read(Source group, long from, long upTo, Piece into) throws IOException {
     for (long instance = from; instance <= upTo && into.bytes < into.maxBytes; instance++) {
       LogRecord record = store.read(group.id(), instance);
       if (record == null
@@ -225,7 +251,7 @@ public final class CatchUpServer {
   }
 
   private void send(
-      ReplicaParts group,
+      Source group,
       Receiver to,
       ValueStream stream,
       Piece piece,
@@ -237,7 +263,7 @@ public final class CatchUpServer {
     // A replica that returns must hear of the decision first. Rule H14.
     Envelope.Builder envelope =
         MessageCodec.write(to.group, message).toBuilder()
-            .setDecision(DisputeCodec.write(group.decision()));
+            .setDecision(DisputeCodec.write(group.life().view().dispute().decision()));
     // The skips save the learner a failure at their commands. Rule K4.
     if (skips.all().stream().anyMatch(skip -> skip.decidedAt() >= first)) {
       envelope.getLearnedBuilder().setSkips(ByteString.copyFrom(skips.encode()));

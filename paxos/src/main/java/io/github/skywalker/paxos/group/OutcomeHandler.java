@@ -292,7 +292,7 @@ final class OutcomeHandler implements Outcome.Handler {
     long readable = Math.min(outcome.upTo(), parts.readableUpTo());
     if (outcome.from() <= readable) {
       CatchUpServer server = parts.services().peers().catchUp();
-      server.serve(parts, outcome.node(), outcome.from(), readable);
+      server.serve(parts.source(), outcome.node(), outcome.from(), readable);
     }
   }
 

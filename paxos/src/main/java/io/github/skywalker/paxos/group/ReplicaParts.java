@@ -54,9 +54,21 @@ record ReplicaParts(
     return checkpointing == null ? null : checkpointing.checkpoints();
   }
 
+  CatchUpServer.Source source() {
+    return new CatchUpServer.Source(
+        id(),
+        isWitness(),
+        status,
+        life,
+        applier,
+        survey::unlessLogIsKept,
+        checkpointing,
+        services.peers().grants());
+  }
+
   @Override
   public void serve(int node, Message.Learned answer) {
-    services.peers().catchUp().serve(this, node, answer);
+    services.peers().catchUp().serve(source(), node, answer);
   }
 
   @Override

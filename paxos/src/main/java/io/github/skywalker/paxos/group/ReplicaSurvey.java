@@ -247,13 +247,7 @@ public final class ReplicaSurvey {
             && own.instance() == answer.getFailedAt());
   }
 
-  /**
-   * Runs the offer of a checkpoint, unless it would replace a state that has waited at a command
-   * and can still catch up from a log. Rule K7. Thread: any.
-   *
-   * @param from the first instance that the node has asked for
-   * @param later runs the offer if a survey precedes it
-   */
+  /** See {@link CatchUpServer.Offers}. Thread: any. */
   void unlessLogIsKept(int node, long from, Runnable offer, Executor later) {
     if (from == 1 || !waits().mayInclude(node, runningReplicas())) {
       offer.run();

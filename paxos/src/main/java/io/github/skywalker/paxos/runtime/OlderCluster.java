@@ -16,6 +16,7 @@ import io.github.skywalker.proto.RefusalKind;
 import io.github.skywalker.proto.StartRecord;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.storage.node.NodeMeta;
+import io.github.skywalker.util.OptionNames;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -56,10 +57,10 @@ public final class OlderCluster implements Admission, Network.Receiver {
   /** Returns the reason to stay away from such a cluster, with the remedy. */
   public static String describe(int format) {
     return String.format(
-        "the cluster runs in format %d, and this version needs format %d. Run \"skywalker"
-            + " finalize-upgrade\" while all nodes run version 0.8.0, or stop all nodes before you"
+        "the cluster runs in format %d, and this version needs format %d. Run \"%s\""
+            + " while all nodes run version 0.8.0, or stop all nodes before you"
             + " start this version",
-        Math.max(1, format), OLDEST_FORMAT);
+        Math.max(1, format), OLDEST_FORMAT, OptionNames.of("skywalker finalize-upgrade"));
   }
 
   /**

@@ -197,7 +197,7 @@ class ArchitectureTest {
         "boolean isUp(io.github.skywalker.paxos.protocol.heartbeats.Grants g) { return g.hears(1,"
             + " 0); }",
         "boolean works(io.github.skywalker.paxos.controllers.health.HostedReplica r) { return"
-            + " !r.machinesStopped(); }"
+            + " !r.state().machinesStopped(); }"
       })
   void aPrivateFormulaInAControllerIsFound(String member, @TempDir Path directory)
       throws IOException {

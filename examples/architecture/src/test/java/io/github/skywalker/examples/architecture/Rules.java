@@ -279,7 +279,8 @@ final class Rules {
 
   /**
    * Clocks that are set or jump must not affect the protocol. One class notices suspensions and
-   * reads the time of day for groups. The other one is used by clients.
+   * reads the time of day for groups. The other one is used by clients. Outside nodes, the tool
+   * also dates certificates.
    */
   ArchRule timeOfDay() {
     DescribedPredicate<JavaClass> uptime =
@@ -291,6 +292,8 @@ final class Rules {
             ROOT + "examples..", ROOT + "testkit..", ROOT + "api.metrics..", ROOT + "paxos.admin..")
         .and()
         .doNotHaveFullyQualifiedName(ROOT + "api.RequestId")
+        .and()
+        .haveNameNotMatching(ROOT + "paxos.tool.(Authority|CertificateDirectory)")
         .and()
         .doNotHaveFullyQualifiedName(ROOT + "util.SuspensionClocks")
         .should()
