@@ -22,7 +22,7 @@
     <!-- The Redis clients of the tests. -->
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
-    <redisson.version>4.8.0</redisson.version>
+    <redisson.version>4.9.0</redisson.version>
     <spring-session.version>4.2.0</spring-session.version>
     <!-- The versions on which Spring Session is built. -->
     <spring.version>7.1.1</spring.version>

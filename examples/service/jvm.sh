@@ -1,7 +1,7 @@
 # Chooses the options of the JVM and runs a program. The script that sources this file sets $name and $jar.
 
 if ! java="$(command -v "${JAVA_HOME:+$JAVA_HOME/bin/}java")"; then
-  echo "$name needs Java 17 or later. Install it, or set JAVA_HOME to its directory." >&2
+  echo "$name needs Java 25 or later. Install it, or set JAVA_HOME to its directory." >&2
   exit 1
 fi
 
@@ -15,7 +15,7 @@ read -r -d '' -a user_options <<< "${!variable:-}" || true
 # Succeeds if an option of the user matches a regular expression.
 user_sets() { [[ "${!variable:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-} " =~ $1 ]]; }
 
-# Without this, JDK 24 and later print warnings for Netty, protobuf and LevelDB. JDK 17 ignores it.
+# Without this, the JVM prints warnings for Netty, protobuf and LevelDB.
 common=(-Dsun.misc.unsafe.memory.access=allow)
 
 # Less inlining shortens compilation, so a node reaches its speed sooner.

@@ -20,7 +20,7 @@ build() {
   fi
   echo "Building $name; this takes about a minute the first time ..." >&2
   if ! (cd "$root" && mvn -B -q -pl "${here#"$root"/}" -am -DskipTests package) >&2; then
-    echo "The build failed: see above. It needs JDK 17 and Maven 3.8 or later." >&2
+    echo "The build failed: see above. It needs JDK 25 and Maven 3.10 or later." >&2
     exit 1
   fi
   # Maven keeps an unchanged jar. The new time marks it as up to date.

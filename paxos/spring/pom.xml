@@ -17,8 +17,6 @@
   <description>A node or a client with elections, locks and a map, from the properties of a Spring Boot application.</description>
 
   <properties>
-    <!-- The version that the tests of Spring need. -->
-    <junit.version>6.1.3</junit.version>
     <!-- Spring binds properties by the names of parameters. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
   </properties>

@@ -16,8 +16,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the example, its message and the version in {@code paxos/docs/testkit.md}. */
 @ExtendWith(SilencedLogs.class)
@@ -45,18 +43,6 @@ class TestkitPageTest {
   @Test
   void theDependencyHasTheVersionOfThisBuild() throws IOException {
     assertTrue(block("<dependency>").contains("<version>" + Version.CURRENT + "</version>"));
-  }
-
-  /** Without a version of Surefire, Maven 3.8 runs no test of JUnit 5, and succeeds. */
-  @ParameterizedTest
-  @ValueSource(strings = {"getting-started.md", "first-service.md"})
-  void eachPomOfTheManualNamesAVersionOfSurefire(String name) throws IOException {
-    String page = Files.readString(MODULE.resolve("../../api/docs").resolve(name), UTF_8);
-
-    assertTrue(
-        Pattern.compile("maven-surefire-plugin</artifactId>\\s*<version>3\\.")
-            .matcher(page)
-            .find());
   }
 
   /** Compares the words of the message. Its numbers change with the protocol. */

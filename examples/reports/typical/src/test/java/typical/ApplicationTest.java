@@ -65,7 +65,7 @@ class ApplicationTest {
             "--spring.task.scheduling.shutdown.await-termination=true",
             "--spring.task.scheduling.shutdown.await-termination-period=1m");
     Worker virtual =
-        node("virtual", System.getProperty("newer.jdk"), "--spring.threads.virtual.enabled=true");
+        node("virtual", System.getProperty("java.home"), "--spring.threads.virtual.enabled=true");
 
     for (Worker worker : all) {
       worker.start();

@@ -44,14 +44,13 @@ class SocketLoopTest {
     AtomicBoolean inside = new AtomicBoolean();
     for (int i = 0; i < 100; i++) {
       int number = i;
-      loop.execute(
-          () -> {
-            ran.add(number);
-            inside.set(loop.inLoop());
-            if (number == 50) {
-              throw new IllegalStateException("thrown by the test");
-            }
-          });
+      loop.execute(() -> {
+        ran.add(number);
+        inside.set(loop.inLoop());
+        if (number == 50) {
+          throw new IllegalStateException("thrown by the test");
+        }
+      });
     }
     awaitTasks();
     assertEquals(100, ran.size());
@@ -107,15 +106,14 @@ class SocketLoopTest {
   @Test
   void aDueTimerDoesNotWaitForManyTasks() throws Exception {
     CompletableFuture<Void> last = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          loop.at(Clock.SYSTEM.nanos(), () -> ran.add(-1));
-          for (int i = 0; i < 1_000; i++) {
-            int number = i;
-            loop.execute(() -> ran.add(number));
-          }
-          loop.execute(() -> last.complete(null));
-        });
+    loop.execute(() -> {
+      loop.at(Clock.SYSTEM.nanos(), () -> ran.add(-1));
+      for (int i = 0; i < 1_000; i++) {
+        int number = i;
+        loop.execute(() -> ran.add(number));
+      }
+      loop.execute(() -> last.complete(null));
+    });
     last.get(30, TimeUnit.SECONDS);
     assertTrue(ran.contains(-1));
     assertTrue(ran.indexOf(-1) <= 64, "the timer ran after " + ran.indexOf(-1) + " tasks");
@@ -165,7 +163,7 @@ class SocketLoopTest {
     try {
       CompletableFuture<Thread> timer = new CompletableFuture<>();
       polling.at(Clock.SYSTEM.nanos() + 1_000_000, () -> timer.complete(Thread.currentThread()));
-      long thread = timer.get(30, TimeUnit.SECONDS).getId();
+      long thread = timer.get(30, TimeUnit.SECONDS).threadId();
       ThreadMXBean threads = ManagementFactory.getThreadMXBean();
       long before = threads.getThreadCpuTime(thread);
 
@@ -206,12 +204,11 @@ class SocketLoopTest {
   @Test
   void aFirstTimerOvertakesTheOtherDueOnes() throws Exception {
     CompletableFuture<String> first = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          long now = Clock.SYSTEM.nanos();
-          loop.at(now - 2, () -> first.complete("usual"));
-          loop.atFirst(now - 1, () -> first.complete("first"));
-        });
+    loop.execute(() -> {
+      long now = Clock.SYSTEM.nanos();
+      loop.at(now - 2, () -> first.complete("usual"));
+      loop.atFirst(now - 1, () -> first.complete("first"));
+    });
     assertEquals("first", first.get(30, TimeUnit.SECONDS));
   }
 }

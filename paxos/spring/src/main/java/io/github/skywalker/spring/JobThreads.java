@@ -21,8 +21,7 @@ final class JobThreads implements BeanPostProcessor {
 
   JobThreads(Environment environment) {
     this.isVirtual =
-        Runtime.version().feature() >= 21
-            && environment.getProperty("spring.threads.virtual.enabled", Boolean.class, false);
+        environment.getProperty("spring.threads.virtual.enabled", Boolean.class, false);
   }
 
   @Override
@@ -56,14 +55,13 @@ final class JobThreads implements BeanPostProcessor {
   private ThreadFactory noting(ThreadFactory factory) {
     return job -> {
       Thread thread =
-          factory.newThread(
-              () -> {
-                try {
-                  job.run();
-                } finally {
-                  running.remove(Thread.currentThread());
-                }
-              });
+          factory.newThread(() -> {
+            try {
+              job.run();
+            } finally {
+              running.remove(Thread.currentThread());
+            }
+          });
       running.add(thread); // Before it starts, because the job that submits it may end first.
       return thread;
     };

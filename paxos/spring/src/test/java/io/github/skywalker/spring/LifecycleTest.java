@@ -148,7 +148,6 @@ class LifecycleTest {
     }
   }
 
-  /** The executor of Spring Boot has virtual threads from Java 21 on, and is a pool before. */
   @ParameterizedTest
   @ValueSource(strings = {"own", "applicationTaskExecutor"})
   void aJobThatWasPassedToAnExecutorKeepsTheTerm(String bean) throws Exception {
@@ -165,14 +164,13 @@ class LifecycleTest {
     CompletableFuture<Void> end = new CompletableFuture<>();
     context
         .getBean(bean, Executor.class)
-        .execute(
-            () -> {
-              thread.complete(Thread.currentThread().toString());
-              end.join();
-            });
+        .execute(() -> {
+          thread.complete(Thread.currentThread().toString());
+          end.join();
+        });
     boolean isVirtual = thread.get(30, SECONDS).startsWith("Virtual");
     assertTermLastsUntil(() -> end.complete(null), candidacy, context);
-    assertEquals(!bean.equals("own") && Runtime.version().feature() >= 21, isVirtual);
+    assertEquals(!bean.equals("own"), isVirtual);
   }
 
   private static void assertTermLastsUntil(

@@ -34,9 +34,9 @@ class Arm64Test {
   private static final Path EMULATOR = Path.of("/usr/bin/qemu-aarch64-static");
 
   /** Holds Debian's packages of the JVM and its libraries, unpacked. */
-  private static final Path ROOT = Path.of("/opt/skywalker-arm64");
+  private static final Path ROOT = Path.of("/opt/skywalker-arm64-25");
 
-  private static final Path JAVA = ROOT.resolve("usr/lib/jvm/java-17-openjdk-arm64/bin/java");
+  private static final Path JAVA = ROOT.resolve("usr/lib/jvm/java-25-openjdk-arm64/bin/java");
 
   @TempDir Path directory;
 

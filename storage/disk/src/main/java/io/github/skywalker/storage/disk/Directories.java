@@ -73,10 +73,7 @@ public final class Directories {
     return resolved;
   }
 
-  /**
-   * Creates a directory and its missing parents, for their owner only. Unlike {@link
-   * Files#createDirectories} in early builds of Java 17, accepts a symbolic link to a directory.
-   */
+  /** Creates a directory and its missing parents, for their owner only. */
   public static void create(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       requireNoObstacle(directory.toAbsolutePath());

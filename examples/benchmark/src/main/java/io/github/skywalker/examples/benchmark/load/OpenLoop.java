@@ -92,7 +92,7 @@ public final class OpenLoop {
 
   /** Returns the processor time of the thread. */
   long usedNanos() {
-    return threads.getThreadCpuTime(thread.getId());
+    return threads.getThreadCpuTime(thread.threadId());
   }
 
   /** Ends the load, and waits until all proposals are answered. */

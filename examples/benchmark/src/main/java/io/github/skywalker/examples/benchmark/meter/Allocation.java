@@ -23,7 +23,7 @@ public final class Allocation {
     long[] totals = threads.getThreadAllocatedBytes(ids);
     long bytes = 0;
     for (int i = 0; i < ids.length; i++) {
-      if (ids[i] != Thread.currentThread().getId()) {
+      if (ids[i] != Thread.currentThread().threadId()) {
         bytes += Math.max(0, totals[i] - before.getOrDefault(ids[i], 0L));
       }
       before.put(ids[i], totals[i]);

@@ -58,6 +58,7 @@ final class NativeLevelDb {
   }
 
   /** Makes sure that the directory contains an intact copy which this process can load. */
+  @SuppressWarnings("restricted") // The manifest of the jar allows native access.
   private static boolean extract(Path directory) {
     String resource = NativeDB.LIBRARY.getPlatformSpecifcResourcePath();
     Path file = directory.resolve(resource.substring(resource.lastIndexOf('/') + 1));

@@ -32,6 +32,7 @@ public abstract class GroupAccess {
   private final Replies buffer = new Replies();
 
   /** Thread: the event loop, so that the first flush follows the constructor of the subclass. */
+  @SuppressWarnings("this-escape")
   protected GroupAccess(Groups groups, EventExecutor loop, Stay stay) {
     this.groups = groups;
     this.loop = loop;
@@ -137,11 +138,10 @@ public abstract class GroupAccess {
         ? read(group, read)
         : read.source()
             .barrier()
-            .thenCompose(
-                error ->
-                    error.isPresent()
-                        ? completedFuture(EncodedReply.of(Reply.error(error.get())))
-                        : read(group, read));
+            .thenCompose(error ->
+                error.isPresent()
+                    ? completedFuture(EncodedReply.of(Reply.error(error.get())))
+                    : read(group, read));
   }
 
   private CompletableFuture<EncodedReply> read(int group, LocalRead read) {
@@ -151,11 +151,10 @@ public abstract class GroupAccess {
     }
     return read.source()
         .readLater(List.of(read))
-        .thenCompose(
-            replies ->
-                replies.isEmpty()
-                    ? propose(group, read.call(), read.resp3())
-                    : completedFuture(replies.get(0)));
+        .thenCompose(replies ->
+            replies.isEmpty()
+                ? propose(group, read.call(), read.resp3())
+                : completedFuture(replies.get(0)));
   }
 
   private CompletableFuture<EncodedReply> propose(int group, Request.Call call, boolean resp3) {
