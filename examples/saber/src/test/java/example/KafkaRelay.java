@@ -85,11 +85,10 @@ public final class KafkaRelay implements FeedListener {
       var unused =
           records
               .thenCompose(stored -> feeds.group(group).commit(topic, position))
-              .exceptionally(
-                  failure -> { // The next commit covers this one.
-                    System.err.println("Cannot commit " + group + ": " + failure.getMessage());
-                    return null;
-                  });
+              .exceptionally(failure -> { // The next commit covers this one.
+                System.err.println("Cannot commit " + group + ": " + failure.getMessage());
+                return null;
+              });
     }
   }
 

@@ -64,8 +64,7 @@ class ApplicationTest {
             JDK,
             "--spring.task.scheduling.shutdown.await-termination=true",
             "--spring.task.scheduling.shutdown.await-termination-period=1m");
-    Worker virtual =
-        node("virtual", System.getProperty("java.home"), "--spring.threads.virtual.enabled=true");
+    Worker virtual = node("virtual", JDK, "--spring.threads.virtual.enabled=true");
 
     for (Worker worker : all) {
       worker.start();

@@ -116,15 +116,14 @@ final class NodeOptionsCheck {
     group
         .membership()
         .flatMap(founding -> founding.find(node.nodeId()))
-        .ifPresent(
-            listed ->
-                Checks.that(
-                    listed.equals(node),
-                    () ->
-                        String.format(
-                            "NodeOptions.self is %s, but the founding membership of group %s lists"
-                                + " %s; they must be equal",
-                            node, group.id(), listed)));
+        .ifPresent(listed ->
+            Checks.that(
+                listed.equals(node),
+                () ->
+                    String.format(
+                        "NodeOptions.self is %s, but the founding membership of group %s lists"
+                            + " %s; they must be equal",
+                        node, group.id(), listed)));
     Checks.that(
         options.maxFrameBytes() >= LEAST_FRAME_BYTES,
         () ->

@@ -35,15 +35,14 @@ public final class PrefixPolicy implements ClientPolicy {
   private final Map<String, List<String>> writers = new HashMap<>();
 
   private PrefixPolicy(Map<String, List<Grant>> byClient) {
-    byClient.forEach(
-        (client, own) -> {
-          grants.put(client, List.copyOf(own));
-          for (Grant grant : own) {
-            if (grant.actions.contains(Action.WRITE)) {
-              writers.computeIfAbsent(grant.prefix, first -> new ArrayList<>()).add(client);
-            }
-          }
-        });
+    byClient.forEach((client, own) -> {
+      grants.put(client, List.copyOf(own));
+      for (Grant grant : own) {
+        if (grant.actions.contains(Action.WRITE)) {
+          writers.computeIfAbsent(grant.prefix, first -> new ArrayList<>()).add(client);
+        }
+      }
+    });
   }
 
   /** Returns a builder without grants. */

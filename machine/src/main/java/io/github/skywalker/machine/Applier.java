@@ -319,11 +319,10 @@ public final class Applier {
 
   /** Calls {@link FeedState#trimTo} between two values, ahead of a backlog. Thread: any. */
   public void trimEvents(long keptBytes, Runnable then) {
-    loop.execute(
-        () -> {
-          feed().trimTo(keptBytes);
-          then.run();
-        });
+    loop.execute(() -> {
+      feed().trimTo(keptBytes);
+      then.run();
+    });
   }
 
   /* Checkpoints. */

@@ -118,14 +118,13 @@ public final class Capture implements AutoCloseable {
    */
   public Map<Integer, Throwable> closeAll() {
     Map<Integer, Throwable> faults = new TreeMap<>();
-    snapshots.forEach(
-        (machine, snapshot) -> {
-          try {
-            snapshot.close();
-          } catch (RuntimeException | Error fault) {
-            faults.put(machine, fault);
-          }
-        });
+    snapshots.forEach((machine, snapshot) -> {
+      try {
+        snapshot.close();
+      } catch (RuntimeException | Error fault) {
+        faults.put(machine, fault);
+      }
+    });
     snapshots.clear();
     feed.close();
     if (requests != null) {

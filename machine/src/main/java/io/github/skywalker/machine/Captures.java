@@ -50,33 +50,32 @@ public final class Captures {
   public void checkpoint(long instance, Callback then) {
     applier
         .queue()
-        .inOrder(
-            () -> {
-              if (applier.isStopped()
-                  || applier.appliedUpTo() != instance
-                  || applier.machines().heldUpTo() > instance) {
-                then.failed(new IOException("The state machines are not at instance " + instance));
-                return;
-              }
-              Capture capture;
-              try {
-                capture = applier.pipeline().capture(instance);
-              } catch (IOException | RuntimeException | Error fault) {
-                MemoryAlarm.check(fault);
-                callFailed(fault);
-                then.failed(fault);
-                return;
-              }
-              // The node may have closed the loop that would write the capture.
-              if (applier.isStopped()) {
-                try (capture) {
-                  then.failed(new IOException("The state machines have stopped"));
-                }
-                return;
-              }
-              captured().add(capture);
-              then.captured(capture);
-            });
+        .inOrder(() -> {
+          if (applier.isStopped()
+              || applier.appliedUpTo() != instance
+              || applier.machines().heldUpTo() > instance) {
+            then.failed(new IOException("The state machines are not at instance " + instance));
+            return;
+          }
+          Capture capture;
+          try {
+            capture = applier.pipeline().capture(instance);
+          } catch (IOException | RuntimeException | Error fault) {
+            MemoryAlarm.check(fault);
+            callFailed(fault);
+            then.failed(fault);
+            return;
+          }
+          // The node may have closed the loop that would write the capture.
+          if (applier.isStopped()) {
+            try (capture) {
+              then.failed(new IOException("The state machines have stopped"));
+            }
+            return;
+          }
+          captured().add(capture);
+          then.captured(capture);
+        });
   }
 
   /**
@@ -123,15 +122,14 @@ public final class Captures {
       return;
     }
     StateMachines called = applier.machines();
-    loop.execute(
-        () -> {
-          if (!applier.isStopped() && applier.machines() == called) {
-            applier.fail(
-                applier.appliedUpTo() + 1,
-                "a machine cannot read its state: " + ExceptionText.quote(thrown),
-                thrown);
-          }
-        });
+    loop.execute(() -> {
+      if (!applier.isStopped() && applier.machines() == called) {
+        applier.fail(
+            applier.appliedUpTo() + 1,
+            "a machine cannot read its state: " + ExceptionText.quote(thrown),
+            thrown);
+      }
+    });
   }
 
   /** Returns a future that completes when all captured states are closed. Thread: any. */

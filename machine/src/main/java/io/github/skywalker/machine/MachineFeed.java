@@ -127,12 +127,11 @@ public final class MachineFeed {
     KeptFeed.Point kept;
     try {
       kept =
-          state.resume(
-              point ->
-                  isAllowed
-                      && hasStoredState
-                      && point.lastCall() <= storedUpTo
-                      && storedUpTo <= point.instance());
+          state.resume(point ->
+              isAllowed
+                  && hasStoredState
+                  && point.lastCall() <= storedUpTo
+                  && storedUpTo <= point.instance());
     } catch (IOException failed) {
       if (ExceptionText.lackedResource(failed).isPresent()) {
         throw failed;

@@ -129,21 +129,20 @@ record MachinePass(
       @Nullable RecentOutputs recent) {
     Map<HeldBytes, byte[]> copies = large.copyNewest();
     long time = now.toEpochMilli();
-    requested.forEach(
-        (request, i) -> {
-          byte[] copy = outputs[i] instanceof HeldBytes held ? copies.get(held) : null;
-          Object output = copy != null ? copy : outputs[i];
-          FirstResult.Executed stored = isNew || recent == null ? null : recent.find(request);
-          pipeline
-              .requests()
-              .add(
-                  request,
-                  fingerprintOf(commands.entry(i)),
-                  time,
-                  instance,
-                  stored != null ? stored.output() : output,
-                  isNew || stored != null);
-        });
+    requested.forEach((request, i) -> {
+      byte[] copy = outputs[i] instanceof HeldBytes held ? copies.get(held) : null;
+      Object output = copy != null ? copy : outputs[i];
+      FirstResult.Executed stored = isNew || recent == null ? null : recent.find(request);
+      pipeline
+          .requests()
+          .add(
+              request,
+              fingerprintOf(commands.entry(i)),
+              time,
+              instance,
+              stored != null ? stored.output() : output,
+              isNew || stored != null);
+    });
   }
 
   private List<Execution> executions(int id, Commands commands, int[] indexes, int count) {

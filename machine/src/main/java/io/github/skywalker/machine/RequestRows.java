@@ -161,11 +161,10 @@ final class RequestRows {
   /** Returns all rows in the order of their ids. They must not change meanwhile. */
   Stream<Row> all() {
     return leaves.stream()
-        .flatMap(
-            leaf -> {
-              long[] content = read(leaf);
-              return IntStream.range(0, leaf.count).mapToObj(at -> rowAt(content, at));
-            });
+        .flatMap(leaf -> {
+          long[] content = read(leaf);
+          return IntStream.range(0, leaf.count).mapToObj(at -> rowAt(content, at));
+        });
   }
 
   /** Removes the row with an id, and returns it; null if there is none. */

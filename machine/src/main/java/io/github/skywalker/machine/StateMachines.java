@@ -227,9 +227,8 @@ public final class StateMachines {
    */
   public boolean hasStored(long instance) {
     return Arrays.stream(slots)
-        .allMatch(
-            slot ->
-                (slot.id == feed.machineId() ? feed.storedUpTo : slot.executedUpTo) >= instance);
+        .allMatch(slot ->
+            (slot.id == feed.machineId() ? feed.storedUpTo : slot.executedUpTo) >= instance);
   }
 
   /** See {@link Applier#heldUpTo}. Thread: any. */

@@ -719,10 +719,9 @@ class ApplierTest {
     RuntimeException fault = new IllegalStateException("bug");
     applier
         .queue()
-        .inOrder(
-            () -> {
-              throw fault;
-            });
+        .inOrder(() -> {
+          throw fault;
+        });
     decide(11);
     applier.queue().setReadableUpTo(11);
 

@@ -84,12 +84,11 @@ final class ConnectionLoops implements AutoCloseable {
     if (channel.isOpen()) {
       loop.events()
           .register(channel)
-          .addListener(
-              registered -> {
-                if (registered.isSuccess()) {
-                  then.run();
-                }
-              });
+          .addListener(registered -> {
+            if (registered.isSuccess()) {
+              then.run();
+            }
+          });
     }
   }
 

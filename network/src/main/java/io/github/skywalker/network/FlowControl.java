@@ -299,11 +299,10 @@ public final class FlowControl implements Network, Flow {
             waitingBulkEchoes.decrementAndGet();
             return;
           }
-          bulkAnswerer.execute(
-              () -> {
-                waitingBulkEchoes.decrementAndGet();
-                peer.echoBulk(probe);
-              });
+          bulkAnswerer.execute(() -> {
+            waitingBulkEchoes.decrementAndGet();
+            peer.echoBulk(probe);
+          });
         });
   }
 

@@ -237,11 +237,10 @@ record Handshake(Identity self, String clusterName, Admission admission) {
       return;
     }
     var unused =
-        answer.whenComplete(
-            (found, fault) -> {
-              Verdict decided = fault != null ? failed(hello, fault) : found;
-              loop.execute(() -> verdict.accept(decided));
-            });
+        answer.whenComplete((found, fault) -> {
+          Verdict decided = fault != null ? failed(hello, fault) : found;
+          loop.execute(() -> verdict.accept(decided));
+        });
   }
 
   private Verdict failed(Hello hello, Throwable fault) {

@@ -195,13 +195,12 @@ final class IncomingConnection extends Connection {
     if (waiting > MAX_PASSED_BYTES && waiting > cost) {
       channel().config().setAutoRead(false);
     }
-    loops.onNetworkLoop(
-        () -> {
-          if (passedBytes.addAndGet(-cost) == 0) {
-            channel().config().setAutoRead(true);
-          }
-          take(message);
-        });
+    loops.onNetworkLoop(() -> {
+      if (passedBytes.addAndGet(-cost) == 0) {
+        channel().config().setAutoRead(true);
+      }
+      take(message);
+    });
   }
 
   private void take(Envelope message) {

@@ -74,17 +74,13 @@ final class PlainConnections {
                   }
                 })
             .connect(peer);
-    connected.addListener(
-        done -> {
-          if (done.isSuccess()) {
-            connected
-                .channel()
-                .closeFuture()
-                .addListener(closed -> lacksTls.accept(!probe.hasMetTls));
-          } else {
-            lacksTls.accept(false);
-          }
-        });
+    connected.addListener(done -> {
+      if (done.isSuccess()) {
+        connected.channel().closeFuture().addListener(closed -> lacksTls.accept(!probe.hasMetTls));
+      } else {
+        lacksTls.accept(false);
+      }
+    });
   }
 
   private static final class Probe extends SimpleChannelInboundHandler<Object> {

@@ -144,13 +144,12 @@ final class ReplyWriter implements ReplyQueue.Outlet {
   private void writeThen(ByteBuf bytes, Runnable then) {
     channel
         .writeAndFlush(bytes)
-        .addListener(
-            written -> {
-              if (!written.isSuccess()) {
-                var unused = channel.close();
-              }
-              loop.execute(then);
-            });
+        .addListener(written -> {
+          if (!written.isSuccess()) {
+            var unused = channel.close();
+          }
+          loop.execute(then);
+        });
   }
 
   @Override
@@ -185,17 +184,15 @@ final class ReplyWriter implements ReplyQueue.Outlet {
       try {
         byte[] start = startOfPayload();
         byte[] header = Frames.header(start, output.read());
-        loop.execute(
-            () -> {
-              deferred = new ArrayList<>();
-              writeThen(Unpooled.wrappedBuffer(header, start), () -> continueAt(0));
-            });
+        loop.execute(() -> {
+          deferred = new ArrayList<>();
+          writeThen(Unpooled.wrappedBuffer(header, start), () -> continueAt(0));
+        });
       } catch (IOException lost) {
-        loop.execute(
-            () -> {
-              send(List.of(reply.withoutOutput(lost)), 0);
-              end();
-            });
+        loop.execute(() -> {
+          send(List.of(reply.withoutOutput(lost)), 0);
+          end();
+        });
       }
     }
 
@@ -228,15 +225,13 @@ final class ReplyWriter implements ReplyQueue.Outlet {
     private void readPiece(int offset) {
       try {
         byte[] piece = output.read(offset, Math.min(PIECE_BYTES, output.length() - offset));
-        loop.execute(
-            () ->
-                writeThen(Unpooled.wrappedBuffer(piece), () -> continueAt(offset + piece.length)));
+        loop.execute(() ->
+            writeThen(Unpooled.wrappedBuffer(piece), () -> continueAt(offset + piece.length)));
       } catch (IOException lost) {
-        loop.execute(
-            () -> {
-              fail.accept("the rest of a reply cannot be read from the disk: " + lost);
-              end();
-            });
+        loop.execute(() -> {
+          fail.accept("the rest of a reply cannot be read from the disk: " + lost);
+          end();
+        });
       }
     }
 

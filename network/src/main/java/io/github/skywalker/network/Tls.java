@@ -264,16 +264,15 @@ final class Tls implements AutoCloseable {
   private void closeOutdated(TlsFiles present) {
     // Otherwise, the certificate of another program would end all connections for good.
     boolean isUsable = isOwnCertificate();
-    connections.forEach(
-        (channel, engine) -> {
-          String flaw = flawOfTrust(present, engine);
-          if (flaw != null) {
-            reporter.refused(Party.of("the open connection with " + hostOf(channel)), flaw);
-          }
-          if (flaw != null || (isUsable && present.isReplaced(engine))) {
-            var unused = channel.close();
-          }
-        });
+    connections.forEach((channel, engine) -> {
+      String flaw = flawOfTrust(present, engine);
+      if (flaw != null) {
+        reporter.refused(Party.of("the open connection with " + hostOf(channel)), flaw);
+      }
+      if (flaw != null || (isUsable && present.isReplaced(engine))) {
+        var unused = channel.close();
+      }
+    });
   }
 
   /** Returns the IP address of the other end. */
@@ -320,13 +319,12 @@ final class Tls implements AutoCloseable {
     SslHandler handler = new SslHandler(engines.engine(isClient, peer), threads);
     handler
         .handshakeFuture()
-        .addListener(
-            done -> {
-              if (done.isSuccess()) {
-                connections.put(channel, handler.engine());
-                channel.closeFuture().addListener(closed -> connections.remove(channel));
-              }
-            });
+        .addListener(done -> {
+          if (done.isSuccess()) {
+            connections.put(channel, handler.engine());
+            channel.closeFuture().addListener(closed -> connections.remove(channel));
+          }
+        });
     return handler;
   }
 

@@ -96,12 +96,11 @@ final class Transport {
           }
         };
     ChannelFuture connecting = client().handler(pipeline).connect(address);
-    connecting.addListener(
-        done -> {
-          if (done.cause() != null) {
-            failed.accept(Connector.reason(done.cause()));
-          }
-        });
+    connecting.addListener(done -> {
+      if (done.cause() != null) {
+        failed.accept(Connector.reason(done.cause()));
+      }
+    });
     return connecting.channel();
   }
 

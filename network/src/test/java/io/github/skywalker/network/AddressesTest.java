@@ -37,11 +37,10 @@ final class AddressesTest {
         "the wrong address is reported; the log contains " + lines.texts(),
         () ->
             lines.texts().stream()
-                .anyMatch(
-                    line ->
-                        line.startsWith("The log contains the address 127.0.0.1:" + wrong.port())
-                            && line.contains("updateAddresses")
-                            && line.contains("skywalker update-addresses")));
+                .anyMatch(line ->
+                    line.startsWith("The log contains the address 127.0.0.1:" + wrong.port())
+                        && line.contains("updateAddresses")
+                        && line.contains("skywalker update-addresses")));
   }
 
   @ParameterizedTest

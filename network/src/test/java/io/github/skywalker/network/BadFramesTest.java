@@ -210,21 +210,20 @@ class BadFramesTest {
     for (int i = 0; i < 3; i++) {
       int kind = i;
       Thread thread =
-          new Thread(
-              () -> {
-                while (!over.get()) {
-                  try (RawNode raw = RawNode.to(node.self)) {
-                    connections.incrementAndGet();
-                    if (kind == 1) {
-                      raw.send(garbage);
-                    } else if (kind == 2) {
-                      raw.send(RawNode.frame(Messages.hello(2, 1).setClusterName("else").build()));
-                    }
-                  } catch (IOException refused) {
-                    // The node may refuse any of these connections.
-                  }
+          new Thread(() -> {
+            while (!over.get()) {
+              try (RawNode raw = RawNode.to(node.self)) {
+                connections.incrementAndGet();
+                if (kind == 1) {
+                  raw.send(garbage);
+                } else if (kind == 2) {
+                  raw.send(RawNode.frame(Messages.hello(2, 1).setClusterName("else").build()));
                 }
-              });
+              } catch (IOException refused) {
+                // The node may refuse any of these connections.
+              }
+            }
+          });
       thread.start();
       storm.add(thread);
     }

@@ -60,12 +60,11 @@ class CloseTest {
       TestNode b = TestNode.start(2);
       TestNode.join(a, b);
       Thread sender =
-          new Thread(
-              () -> {
-                for (int i = 0; i < 200_000; i++) {
-                  a.send(b, Messages.number(i));
-                }
-              });
+          new Thread(() -> {
+            for (int i = 0; i < 200_000; i++) {
+              a.send(b, Messages.number(i));
+            }
+          });
       sender.start();
       b.awaitReceived(1);
       b.close();

@@ -96,12 +96,11 @@ class ExchangeTest {
       for (int t = 0; t < threads; t++) {
         int group = t;
         senders.add(
-            new Thread(
-                () -> {
-                  for (int i = 0; i < each; i++) {
-                    a.send(b, Messages.number(i).toBuilder().setGroup(group).build());
-                  }
-                }));
+            new Thread(() -> {
+              for (int i = 0; i < each; i++) {
+                a.send(b, Messages.number(i).toBuilder().setGroup(group).build());
+              }
+            }));
       }
       senders.forEach(Thread::start);
       for (Thread sender : senders) {

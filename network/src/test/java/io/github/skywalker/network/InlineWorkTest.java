@@ -61,16 +61,14 @@ class InlineWorkTest {
     boolean ranInline = false;
     while (!ranInline) {
       CompletableFuture<Boolean> where = new CompletableFuture<>();
-      sockets.execute(
-          () ->
-              guest.execute(
-                  () -> {
-                    boolean isInline = Thread.currentThread().getName().equals(OWN);
-                    where.complete(isInline);
-                    if (isInline) {
-                      then.run();
-                    }
-                  }));
+      sockets.execute(() ->
+          guest.execute(() -> {
+            boolean isInline = Thread.currentThread().getName().equals(OWN);
+            where.complete(isInline);
+            if (isInline) {
+              then.run();
+            }
+          }));
       ranInline = where.get();
     }
   }
@@ -114,13 +112,12 @@ class InlineWorkTest {
       inline(guest("machines"), () -> {});
       CompletableFuture<String> thread = new CompletableFuture<>();
       CompletableFuture<Long> nanos = new CompletableFuture<>();
-      sockets.execute(
-          () -> {
-            long start = System.nanoTime();
-            log.executeLong(() -> {});
-            guest("machines").execute(() -> thread.complete(Thread.currentThread().getName()));
-            nanos.complete(System.nanoTime() - start);
-          });
+      sockets.execute(() -> {
+        long start = System.nanoTime();
+        log.executeLong(() -> {});
+        guest("machines").execute(() -> thread.complete(Thread.currentThread().getName()));
+        nanos.complete(System.nanoTime() - start);
+      });
       if (nanos.get() < InlineWork.HIGH_LOAD_NANOS) { // Otherwise, the machine has paused.
         assertNotEquals(OWN, thread.get());
         judged++;

@@ -40,11 +40,10 @@ final class OutageTest {
       assertEquals(1, lines.count("INFO", "unreachable for 5 s"));
       assertEquals(
           List.of(65, 785).stream()
-              .map(
-                  seconds ->
-                      "Node 2=host:7000 has been unreachable for "
-                          + seconds
-                          + " s: Connection refused. This node keeps trying to connect.")
+              .map(seconds ->
+                  "Node 2=host:7000 has been unreachable for "
+                      + seconds
+                      + " s: Connection refused. This node keeps trying to connect.")
               .toList(),
           lines.texts());
     }

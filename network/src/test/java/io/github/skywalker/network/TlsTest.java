@@ -60,11 +60,10 @@ class TlsTest {
     return new TestNode.Setup(id)
         .options(o -> o.tls(files(id)))
         .timeouts(new Timeouts(2_000, 5_000, 10_000, 20))
-        .admission(
-            hello -> {
-              admissions.incrementAndGet();
-              return CompletableFuture.completedFuture(Admission.Verdict.ADMITTED);
-            });
+        .admission(hello -> {
+          admissions.incrementAndGet();
+          return CompletableFuture.completedFuture(Admission.Verdict.ADMITTED);
+        });
   }
 
   @Test

@@ -110,11 +110,10 @@ public final class PaxosNode implements Node {
   private boolean outOfMemoryLogged;
 
   static {
-    NodeAccess.offer(
-        (options, world, probe) -> {
-          PaxosNode node = new PaxosNode(withNodeId(options, world), world, probe);
-          return new NodeAccess.Parts(node, node.resources, node.groups, node.shutdown);
-        });
+    NodeAccess.offer((options, world, probe) -> {
+      PaxosNode node = new PaxosNode(withNodeId(options, world), world, probe);
+      return new NodeAccess.Parts(node, node.resources, node.groups, node.shutdown);
+    });
   }
 
   /** The version of the library, for example {@code 0.2.0}. */

@@ -119,12 +119,11 @@ public final class VirtualDialer implements ClientTransport {
     }
 
     private void tell(Runnable news) {
-      back.carry(
-          () -> {
-            if (!isClosed) {
-              news.run();
-            }
-          });
+      back.carry(() -> {
+        if (!isClosed) {
+          news.run();
+        }
+      });
     }
 
     private void endByNode() {

@@ -125,13 +125,11 @@ final class VirtualNetwork implements Network {
   @Override
   public void setMembers(Collection<Member> members) {
     List<Member> all = List.copyOf(members);
-    execute(
-        () -> {
-          peers.forEach(
-              (node, peer) ->
-                  peer.setLogged(all.stream().filter(each -> each.nodeId() == node).toList()));
-          all.forEach(member -> knowNow(member, AddressSource.LOG));
-        });
+    execute(() -> {
+      peers.forEach((node, peer) ->
+          peer.setLogged(all.stream().filter(each -> each.nodeId() == node).toList()));
+      all.forEach(member -> knowNow(member, AddressSource.LOG));
+    });
   }
 
   @Override
@@ -141,11 +139,10 @@ final class VirtualNetwork implements Network {
 
   @Override
   public void forget(int node) {
-    execute(
-        () -> {
-          forgotten.add(node);
-          Optional.ofNullable(peers.remove(node)).ifPresent(VirtualPeer::forget);
-        });
+    execute(() -> {
+      forgotten.add(node);
+      Optional.ofNullable(peers.remove(node)).ifPresent(VirtualPeer::forget);
+    });
   }
 
   @Override
@@ -170,12 +167,11 @@ final class VirtualNetwork implements Network {
     after(TimeUnit.MILLISECONDS.toNanos(Timeouts.DEFAULT.handshakeMillis()), fail);
     there
         .wire()
-        .carry(
-            () -> {
-              there.handshake.visitors().visited(own);
-              NodeCard theirs = there.handshake.visitors().card();
-              wire().carry(() -> answer.complete(theirs));
-            });
+        .carry(() -> {
+          there.handshake.visitors().visited(own);
+          NodeCard theirs = there.handshake.visitors().card();
+          wire().carry(() -> answer.complete(theirs));
+        });
     return answer;
   }
 

@@ -43,10 +43,9 @@ final class AddressChangeTest {
     for (int node : nodes) {
       for (int group = 0; group < cluster.groups; group++) {
         int id = group;
-        await(
-            () ->
-                List.copyOf(LocalReplica.of(cluster.node(node), id).membership().members())
-                    .equals(members));
+        await(() ->
+            List.copyOf(LocalReplica.of(cluster.node(node), id).membership().members())
+                .equals(members));
       }
     }
   }

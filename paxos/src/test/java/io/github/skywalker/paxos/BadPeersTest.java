@@ -197,14 +197,13 @@ final class BadPeersTest {
     cluster
         .world(1)
         .loopNamed("skywalker-1-groups-0")
-        .execute(
-            () -> {
-              try {
-                gate.await();
-              } catch (InterruptedException interrupted) {
-                throw new IllegalStateException(interrupted);
-              }
-            });
+        .execute(() -> {
+          try {
+            gate.await();
+          } catch (InterruptedException interrupted) {
+            throw new IllegalStateException(interrupted);
+          }
+        });
     Envelope[] flood = new Envelope[1_000];
     Arrays.fill(flood, MessageCodec.write(0, new Message.Learn(1)));
     try (Stranger stranger = Stranger.at(cluster.member(1)).as(NOBODY, 1)) {
@@ -258,9 +257,8 @@ final class BadPeersTest {
   }
 
   private void awaitRefused(int node, String reason) {
-    await(
-        () ->
-            refused.keySet().stream()
-                .anyMatch(each -> each.startsWith("node " + node) && each.contains(reason)));
+    await(() ->
+        refused.keySet().stream()
+            .anyMatch(each -> each.startsWith("node " + node) && each.contains(reason)));
   }
 }

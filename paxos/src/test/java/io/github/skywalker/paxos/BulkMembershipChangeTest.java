@@ -110,9 +110,8 @@ final class BulkMembershipChangeTest {
 
   private static void assertAllOk(SortedMap<Integer, ControlResult> results) {
     assertEquals(GROUPS, results.size());
-    results.forEach(
-        (group, result) ->
-            assertEquals(Status.OK, result.status(), () -> group + ": " + result.detail()));
+    results.forEach((group, result) ->
+        assertEquals(Status.OK, result.status(), () -> group + ": " + result.detail()));
   }
 
   private TestCluster cluster(int founders, int all) throws Exception {
@@ -191,11 +190,10 @@ final class BulkMembershipChangeTest {
                   .control()
                   .changeEverywhere(new MembershipChange.Replace(3, cluster.member(4))));
       assertEquals(GROUPS, early.size());
-      early.forEach(
-          (group, result) -> {
-            assertEquals(Status.NOT_CAUGHT_UP, result.status());
-            assertTrue(result.detail().contains("has sent no message"), result.detail());
-          });
+      early.forEach((group, result) -> {
+        assertEquals(Status.NOT_CAUGHT_UP, result.status());
+        assertTrue(result.detail().contains("has sent no message"), result.detail());
+      });
       assertTrue(LocalReplica.of(cluster.node(1), 0).membership().contains(3));
       CompletableFuture<SortedMap<Integer, ControlResult>> closed =
           cluster
@@ -203,16 +201,15 @@ final class BulkMembershipChangeTest {
               .control()
               .changeEverywhere(new MembershipChange.Replace(3, cluster.member(4)));
       cluster.start(4);
-      await(
-          () -> {
-            SortedMap<Integer, ControlResult> late =
-                cluster
-                    .node(1)
-                    .control()
-                    .changeEverywhere(new MembershipChange.Replace(3, cluster.member(4)))
-                    .join();
-            return late.values().stream().allMatch(result -> result.status() == Status.OK);
-          });
+      await(() -> {
+        SortedMap<Integer, ControlResult> late =
+            cluster
+                .node(1)
+                .control()
+                .changeEverywhere(new MembershipChange.Replace(3, cluster.member(4)))
+                .join();
+        return late.values().stream().allMatch(result -> result.status() == Status.OK);
+      });
       assertEquals(GROUPS, get(closed).size());
       assertTrue(LocalReplica.of(cluster.node(1), GROUPS - 1).membership().contains(4));
     }

@@ -113,9 +113,8 @@ final class CallersTest {
       for (int i = 0; i < 10; i++) {
         assertEquals(Status.OK, propose(cluster, 1, BLOCKED_GROUP).status());
       }
-      await(
-          () ->
-              LocalReplica.of(cluster.node(2), BLOCKED_GROUP).report().chosenUpTo() >= before + 10);
+      await(() ->
+          LocalReplica.of(cluster.node(2), BLOCKED_GROUP).report().chosenUpTo() >= before + 10);
       assertEquals(Status.OK, propose(cluster, 2, 0).status());
 
       await(() -> LocalReplica.of(cluster.node(2), BLOCKED_GROUP).report().blocked().isPresent());
@@ -207,13 +206,12 @@ final class CallersTest {
     TestCluster cluster = new TestCluster(directory, 3, 3);
     cluster.nodeOptions =
         options ->
-            options.callbackExecutor(
-                task -> {
-                  if (handedOver.incrementAndGet() % 2 == 0) {
-                    throw new RejectedExecutionException("no room");
-                  }
-                  ForkJoinPool.commonPool().execute(task);
-                });
+            options.callbackExecutor(task -> {
+              if (handedOver.incrementAndGet() % 2 == 0) {
+                throw new RejectedExecutionException("no room");
+              }
+              ForkJoinPool.commonPool().execute(task);
+            });
     try (cluster) {
       cluster.startFounders();
       proposeMany(cluster);

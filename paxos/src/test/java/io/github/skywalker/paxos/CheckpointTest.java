@@ -266,10 +266,9 @@ final class CheckpointTest {
       propose(cluster, 1, "early", 5);
       int voter = cluster.master();
       cluster.catchUp(4);
-      await(
-          () ->
-              LocalReplica.of(cluster.node(4), 0).report().chosenUpTo()
-                  == LocalReplica.of(cluster.node(voter), 0).report().chosenUpTo());
+      await(() ->
+          LocalReplica.of(cluster.node(4), 0).report().chosenUpTo()
+              == LocalReplica.of(cluster.node(voter), 0).report().chosenUpTo());
       cluster.stop(4);
       List<Integer> others = IntStream.of(1, 2, 3).filter(id -> id != voter).boxed().toList();
       others.forEach(cluster::stop);
@@ -302,10 +301,9 @@ final class CheckpointTest {
       TestCluster.Recorder learner = new TestCluster.Recorder();
       learner.failsAt = "never 0";
       cluster.start(4, learner);
-      await(
-          () ->
-              LocalReplica.of(cluster.node(4), 0).report().haltReason().isPresent()
-                  || LocalReplica.of(cluster.node(4), 0).report().checkpointInstance() > 0);
+      await(() ->
+          LocalReplica.of(cluster.node(4), 0).report().haltReason().isPresent()
+              || LocalReplica.of(cluster.node(4), 0).report().checkpointInstance() > 0);
       assertEquals(Optional.empty(), LocalReplica.of(cluster.node(4), 0).report().haltReason());
       await(() -> cluster.machine(voter).executed.equals(learner.executed));
     }

@@ -55,11 +55,10 @@ final class ClientCreationTest {
 
         List<CompletableFuture<Boolean>> race =
             IntStream.range(0, 8)
-                .mapToObj(
-                    i ->
-                        (i % 2 == 0 ? one : two)
-                            .createGroup("g" + i, TYPE, 1)
-                            .handle((created, failure) -> failure == null))
+                .mapToObj(i ->
+                    (i % 2 == 0 ? one : two)
+                        .createGroup("g" + i, TYPE, 1)
+                        .handle((created, failure) -> failure == null))
                 .toList();
         assertEquals(2, race.stream().filter(CompletableFuture::join).count());
         assertRefused("fewer than 3", one.createGroup("late", TYPE, 1));

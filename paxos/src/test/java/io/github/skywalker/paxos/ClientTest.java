@@ -99,14 +99,13 @@ final class ClientTest {
         Client second = client().zone("zone-1").connect();
         Client third = client().zone("zone-2").connect()) {
       Await.seconds(30)
-          .until(
-              () ->
-                  Stream.of(first, second, third)
-                          .map(each -> each.group("a").query(new byte[0], ReadConsistency.LOCAL))
-                          .map(answer -> answer.join()[0])
-                          .distinct()
-                          .count()
-                      == 3);
+          .until(() ->
+              Stream.of(first, second, third)
+                      .map(each -> each.group("a").query(new byte[0], ReadConsistency.LOCAL))
+                      .map(answer -> answer.join()[0])
+                      .distinct()
+                      .count()
+                  == 3);
     }
     assertThrows(IllegalArgumentException.class, () -> client().zone(" "));
   }

@@ -265,15 +265,14 @@ final class ConversionTest {
     Path backup = directory.resolve("backup");
     AtomicBoolean isConverted = new AtomicBoolean();
     ClusterBackup.of(nodes.get(1))
-        .onProgress(
-            progress -> {
-              if (progress.groups() == 2 && !isConverted.getAndSet(true)) {
-                catalog(1).adoptGroup(GROUP, "orders", TYPE).join();
-                nodes.get(1).propose(GROUP, bytes("managed")).join();
-                catalog(1).deleteGroup("deleted").join();
-                Await.seconds(30).until(() -> nodes.get(1).groups().size() == 2);
-              }
-            })
+        .onProgress(progress -> {
+          if (progress.groups() == 2 && !isConverted.getAndSet(true)) {
+            catalog(1).adoptGroup(GROUP, "orders", TYPE).join();
+            nodes.get(1).propose(GROUP, bytes("managed")).join();
+            catalog(1).deleteGroup("deleted").join();
+            Await.seconds(30).until(() -> nodes.get(1).groups().size() == 2);
+          }
+        })
         .writeTo(backup);
     close();
     nodes.clear();

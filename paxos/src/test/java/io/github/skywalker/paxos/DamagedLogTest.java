@@ -229,10 +229,9 @@ final class DamagedLogTest {
   private void startVictim() throws IOException {
     Node node = cluster.start(victim);
     Wait.seconds(30)
-        .until(
-            () ->
-                node.groups().contains(idle)
-                    && (node.health().isReady()
-                        || LocalReplica.of(node, idle).report().haltReason().isPresent()));
+        .until(() ->
+            node.groups().contains(idle)
+                && (node.health().isReady()
+                    || LocalReplica.of(node, idle).report().haltReason().isPresent()));
   }
 }

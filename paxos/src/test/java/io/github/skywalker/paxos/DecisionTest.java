@@ -210,10 +210,9 @@ final class DecisionTest {
       List<HookedWorld> worlds = List.of(lab.hook(0), lab.hook(1));
       outvoteThird(lab);
       Wait.seconds(30)
-          .until(
-              () ->
-                  LocalReplica.of(lab.cluster.node(0), lab.group).isMaster()
-                      || LocalReplica.of(lab.cluster.node(1), lab.group).isMaster());
+          .until(() ->
+              LocalReplica.of(lab.cluster.node(0), lab.group).isMaster()
+                  || LocalReplica.of(lab.cluster.node(1), lab.group).isMaster());
       int named = LocalReplica.of(lab.cluster.node(0), lab.group).isMaster() ? 0 : 1;
       int slow = 1 - named;
       worlds.get(slow).drops =
@@ -304,10 +303,9 @@ final class DecisionTest {
 
       List<ManagedRestore.Host> hosts =
           IntStream.range(0, 3)
-              .mapToObj(
-                  place ->
-                      new ManagedRestore.Host(
-                          Address.parse(lab.cluster.address(place)), "zone-" + place, false))
+              .mapToObj(place ->
+                  new ManagedRestore.Host(
+                      Address.parse(lab.cluster.address(place)), "zone-" + place, false))
               .toList();
       ManagedRestore restore = ManagedRestore.of(backup, hosts);
       for (int place = 0; place < 3; place++) {

@@ -66,11 +66,8 @@ final class DiskFaultTest {
         group ->
             group
                 .maxElectionDelay(Duration.ofMillis(200))
-                .onHalt(
-                    (id, reason) ->
-                        halted
-                            .computeIfAbsent(id, unused -> new CopyOnWriteArrayList<>())
-                            .add(reason));
+                .onHalt((id, reason) ->
+                    halted.computeIfAbsent(id, unused -> new CopyOnWriteArrayList<>()).add(reason));
     cluster.nodeOptions = node -> node.lease(LEASE);
     cluster.startFounders();
   }
@@ -362,9 +359,8 @@ final class DiskFaultTest {
       halted.clear();
       HookedWorld world = cluster.freshWorld(damaged);
       cluster.start(damaged);
-      await(
-          () ->
-              LocalReplica.of(cluster.node(damaged), 1).report().phase() == GroupReport.Phase.IDLE);
+      await(() ->
+          LocalReplica.of(cluster.node(damaged), 1).report().phase() == GroupReport.Phase.IDLE);
       assertTrue(LocalReplica.of(cluster.node(damaged), 1).report().haltReason().isEmpty());
       cluster.stop(third);
       for (int i = 0; i < 3; i++) {

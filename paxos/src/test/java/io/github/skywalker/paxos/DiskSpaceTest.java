@@ -202,9 +202,8 @@ final class DiskSpaceTest {
     // The steps are small, so that the last checkpoint still fits when the load begins to wait.
     for (int i = 0; i < 60; i++) {
       load(1, SEGMENT_BYTES / 4, FEW_IN_FLIGHT);
-      await(
-          () ->
-              world.diskBytes - world.usedPages.bytes() >= LARGE_STATE_BYTES + 3L * SEGMENT_BYTES);
+      await(() ->
+          world.diskBytes - world.usedPages.bytes() >= LARGE_STATE_BYTES + 3L * SEGMENT_BYTES);
     }
     assertEquals(Map.of(Status.OK, 16 * SEGMENT_BYTES / VALUE_BYTES), statuses);
   }
@@ -267,11 +266,10 @@ final class DiskSpaceTest {
 
     // The load is slow, because the reserve is only a sixty-fourth of the default.
     Wait.slowly(120, "a refusal")
-        .until(
-            () -> {
-              load(1, 16 * VALUE_BYTES, FEW_IN_FLIGHT);
-              return "refused".equals(proposeAt(1).output());
-            });
+        .until(() -> {
+          load(1, 16 * VALUE_BYTES, FEW_IN_FLIGHT);
+          return "refused".equals(proposeAt(1).output());
+        });
     assertTrue(counter.executed.get() * VALUE_BYTES > LARGE_STATE_BYTES);
     var deletion =
         cluster.node(1).propose(0, new byte[0], ProposeOptions.DEFAULT.withMachine(COUNTER));
@@ -397,9 +395,8 @@ final class DiskSpaceTest {
 
       cluster.world(master).full = false;
       await(() -> proposeAt(master).status() == Status.OK);
-      await(
-          () ->
-              LocalReplica.of(cluster.node(master), 0).report().phase() == GroupReport.Phase.IDLE);
+      await(() ->
+          LocalReplica.of(cluster.node(master), 0).report().phase() == GroupReport.Phase.IDLE);
       await(() -> cluster.node(master).health().isReady());
       assertEquals(1, log.count("WARN", name, "has space again"));
       assertEquals(1, log.count("ERROR", "all groups pause"));

@@ -60,9 +60,8 @@ final class DiskStallTest {
         disk.countDown();
       }
       await(() -> log.count("WARN", name, "the disk answers again, after ") == 1);
-      await(
-          () ->
-              LocalReplica.of(cluster.node(master), 0).report().phase() == GroupReport.Phase.IDLE);
+      await(() ->
+          LocalReplica.of(cluster.node(master), 0).report().phase() == GroupReport.Phase.IDLE);
       assertEquals(Status.OK, cluster.propose(master, "at the first node again").status());
       assertEquals(1, log.count("ERROR", name));
     }

@@ -122,10 +122,9 @@ final class DisputeTest {
       assertEquals(Status.OK, lab.resolve(0, 2).status());
       lab.cluster.stop(2);
       Wait.seconds(10)
-          .until(
-              () ->
-                  Files.exists(
-                      lab.cluster.dataDirectory(0).resolve("groups/" + lab.group + "/damaged")));
+          .until(() ->
+              Files.exists(
+                  lab.cluster.dataDirectory(0).resolve("groups/" + lab.group + "/damaged")));
       lab.restart(0);
       lab.await(0, State.REBUILDING);
       lab.await(1, State.REBUILDING);

@@ -37,10 +37,9 @@ class EchoMachine implements QueryMachine, StreamCheckpoint {
     String event =
         execution
             .reply()
-            .map(
-                reply ->
-                    (text(reply.command()) + " " + reply.outcome() + " " + text(reply.output()))
-                        .strip())
+            .map(reply ->
+                (text(reply.command()) + " " + reply.outcome() + " " + text(reply.output()))
+                    .strip())
             .orElse(command + execution.sender().map(sender -> " from " + sender).orElse(""));
     execution.effects().emit(bytes(event), new byte[100]);
     return bytes(Long.toString(++count));

@@ -70,11 +70,10 @@ final class ExitProcess {
                 .build());
     Runtime.getRuntime()
         .addShutdownHook(
-            new Thread(
-                () -> {
-                  node.close();
-                  System.out.println("closed");
-                }));
+            new Thread(() -> {
+              node.close();
+              System.out.println("closed");
+            }));
     System.out.println(ChildProcess.READY);
     byte[] value = TestCluster.bytes("value");
     if (exitPoint == ExitPoint.CALLBACK) {

@@ -61,13 +61,8 @@ class FailedCommandTest {
       for (int id = 1; id <= 3; id++) {
         Node node = cluster.node(id);
         Wait.seconds(30)
-            .until(
-                () ->
-                    LocalReplica.of(node, 0)
-                        .report()
-                        .haltReason()
-                        .orElse("")
-                        .contains("is skipped"));
+            .until(() ->
+                LocalReplica.of(node, 0).report().haltReason().orElse("").contains("is skipped"));
       }
       for (int id = 1; id <= 3; id++) {
         cluster.stop(id);

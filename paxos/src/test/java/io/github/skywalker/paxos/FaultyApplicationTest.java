@@ -38,10 +38,9 @@ final class FaultyApplicationTest {
               group
                   .machine(new Unclosable(1002, closings))
                   .machine(new Unclosable(1003, closings))
-                  .onMaster(
-                      (id, master) -> {
-                        throw new AssertionError("thrown by the test");
-                      })
+                  .onMaster((id, master) -> {
+                    throw new AssertionError("thrown by the test");
+                  })
                   .onMaster((id, master) -> notices.incrementAndGet());
       Catalog catalog = cluster.startFirst(3).catalog(0);
       catalog.createGroup("a", ManagedCluster.TYPE, 3).join();

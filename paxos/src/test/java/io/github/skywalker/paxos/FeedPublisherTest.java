@@ -138,10 +138,9 @@ final class FeedPublisherTest {
     assertEquals(Reason.NO_GROUP, assertInstanceOf(FeedException.class, missing).reason());
 
     Feed refused =
-        feed.deliverOn(
-            task -> {
-              throw new RejectedExecutionException("shut down");
-            });
+        feed.deliverOn(task -> {
+          throw new RejectedExecutionException("shut down");
+        });
     assertInstanceOf(RejectedExecutionException.class, new Subscriber(refused).awaitError());
     assertThrows(
         IllegalArgumentException.class, () -> feed.withPrefix(new byte[Feed.MAX_PREFIX_BYTES + 1]));

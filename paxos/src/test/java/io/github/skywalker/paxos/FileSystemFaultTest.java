@@ -48,11 +48,8 @@ final class FileSystemFaultTest {
         group ->
             group
                 .maxElectionDelay(Duration.ofMillis(200))
-                .onHalt(
-                    (id, reason) ->
-                        halted
-                            .computeIfAbsent(id, unused -> new CopyOnWriteArrayList<>())
-                            .add(reason));
+                .onHalt((id, reason) ->
+                    halted.computeIfAbsent(id, unused -> new CopyOnWriteArrayList<>()).add(reason));
     cluster.nodeOptions = node -> node.lease(LEASE);
     cluster.startFounders();
   }

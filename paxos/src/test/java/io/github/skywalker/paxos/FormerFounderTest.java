@@ -55,12 +55,9 @@ final class FormerFounderTest {
     for (int place = 0; place < 3; place++) {
       cluster.awaitLayout(place, layout -> layout.nodes().size() == 3);
     }
-    await(
-        () ->
-            IntStream.range(0, 3)
-                    .filter(place -> cluster.node(place).groups().contains(group))
-                    .count()
-                == 2);
+    await(() ->
+        IntStream.range(0, 3).filter(place -> cluster.node(place).groups().contains(group)).count()
+            == 2);
     // Each node has checked the catalog since the removal when it has opened a later group.
     cluster.catalog(0).createGroup("later", TYPE, 3).join();
     cluster.awaitSettled(0, layout -> true);

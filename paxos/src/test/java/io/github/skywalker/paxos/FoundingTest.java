@@ -193,9 +193,8 @@ final class FoundingTest {
       init(cluster.node(1));
       cluster.start(2);
       MembershipChange add = new MembershipChange.Add(cluster.member(2));
-      TestCluster.await(
-          () ->
-              cluster.node(1).control().changeEverywhere(add).join().get(0).status() == Status.OK);
+      TestCluster.await(() ->
+          cluster.node(1).control().changeEverywhere(add).join().get(0).status() == Status.OK);
       cluster.catchUp(2);
       List.of(1, 2).forEach(cluster::stop);
       loseDisk(cluster, 1);

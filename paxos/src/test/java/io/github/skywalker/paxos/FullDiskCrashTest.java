@@ -155,12 +155,11 @@ final class FullDiskCrashTest {
     start(3);
     Wait.seconds(10).until(() -> cluster.node(0).health().toString().contains("is full"));
 
-    cluster.worlds.forEach(
-        (place, world) ->
-            world.diskBytes =
-                world.usedPages.bytes()
-                    + RESERVE_BYTES
-                    + cluster.node(place).statistics().log().sizeBytes());
+    cluster.worlds.forEach((place, world) ->
+        world.diskBytes =
+            world.usedPages.bytes()
+                + RESERVE_BYTES
+                + cluster.node(place).statistics().log().sizeBytes());
 
     assertDeletionsMakeRoom();
   }

@@ -125,18 +125,16 @@ final class HangingCommandTest {
 
       machines.get(0).release();
       Await.seconds(30)
-          .until(
-              () ->
-                  IntStream.range(0, 3)
-                          .mapToObj(place -> cluster.node(place).health())
-                          .filter(
-                              health ->
-                                  !health.isReady()
-                                      && health.brokenGroups().isEmpty()
-                                      && Stream.of("not caught up", "another member executes")
-                                          .anyMatch(health.toString()::contains))
-                          .count()
-                      == 2);
+          .until(() ->
+              IntStream.range(0, 3)
+                      .mapToObj(place -> cluster.node(place).health())
+                      .filter(health ->
+                          !health.isReady()
+                              && health.brokenGroups().isEmpty()
+                              && Stream.of("not caught up", "another member executes")
+                                  .anyMatch(health.toString()::contains))
+                      .count()
+                  == 2);
     } finally {
       machines.forEach(GatedMachine::release);
     }

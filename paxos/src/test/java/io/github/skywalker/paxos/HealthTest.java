@@ -53,12 +53,11 @@ final class HealthTest {
       cluster.node(1).ready().get(30, TimeUnit.SECONDS);
       cluster.stop(1);
       Node returned = cluster.start(1);
-      TestCluster.await(
-          () -> {
-            Health health = returned.health();
-            assertEquals(List.of(), health.warnings());
-            return health.isReady();
-          });
+      TestCluster.await(() -> {
+        Health health = returned.health();
+        assertEquals(List.of(), health.warnings());
+        return health.isReady();
+      });
 
       IntStream.rangeClosed(1, 3).forEach(cluster::stop);
       Node alone = cluster.start(1);

@@ -95,10 +95,9 @@ final class HungMasterTest {
         assertEquals(Status.OK, other.propose(group, new byte[1]).join().status());
 
         Wait.seconds(30)
-            .until(
-                () ->
-                    LocalReplica.of(other, group).isMaster()
-                        || LocalReplica.of(cluster.node(2), group).isMaster());
+            .until(() ->
+                LocalReplica.of(other, group).isMaster()
+                    || LocalReplica.of(cluster.node(2), group).isMaster());
         assertTrue(hung.health().warnings().toString().contains(WARNING));
       } finally {
         gate.release();

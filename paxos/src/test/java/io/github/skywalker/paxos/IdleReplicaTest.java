@@ -58,9 +58,8 @@ final class IdleReplicaTest {
     try (ManagedCluster cluster = start()) {
       SortedMap<String, Size> few = heapAfterAdding(cluster, 0, GROUPS);
       SortedMap<String, Size> added = heapAfterAdding(cluster, GROUPS, 2 * GROUPS);
-      few.forEach(
-          (field, size) ->
-              added.merge(field, new Size(-size.objects(), -size.bytes()), Size::plus));
+      few.forEach((field, size) ->
+          added.merge(field, new Size(-size.objects(), -size.bytes()), Size::plus));
 
       Size all = added.values().stream().reduce(Size.ZERO, Size::plus);
       String table = row("all", all) + table(added);

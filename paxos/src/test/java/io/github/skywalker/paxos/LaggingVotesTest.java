@@ -90,11 +90,10 @@ final class LaggingVotesTest {
 
   /** Proposes until node 3 was asked for more votes than fit into its budget. */
   private void load(TestCluster cluster, int group) {
-    await(
-        () -> {
-          propose(cluster, group);
-          return asked.containsKey(group);
-        });
+    await(() -> {
+      propose(cluster, group);
+      return asked.containsKey(group);
+    });
     for (int i = 1; i < VALUES; i++) {
       propose(cluster, group);
     }

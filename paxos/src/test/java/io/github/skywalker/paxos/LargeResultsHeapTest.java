@@ -164,12 +164,11 @@ final class LargeResultsHeapTest {
             client
                 .group(names.get(i))
                 .propose(request(kind, messages, bytes))
-                .thenCompose(
-                    result -> {
-                      int count = ((byte[]) result.output()).length;
-                      sent.addAndGet(count);
-                      return hasReplies(names.get(i), count);
-                    }));
+                .thenCompose(result -> {
+                  int count = ((byte[]) result.output()).length;
+                  sent.addAndGet(count);
+                  return hasReplies(names.get(i), count);
+                }));
     // A node refuses messages as soon as it has noticed the size of the backlogs.
     assertTrue(sent.get() >= senders * messages / 4, sent + " messages");
 

@@ -252,11 +252,8 @@ final class LastStateTest {
     cluster.catalog(0).drain(cluster.id(2)).join();
     awaitWarning("stays, because a replica that waits");
     Wait.seconds(30)
-        .until(
-            () ->
-                LocalReplica.of(cluster.node(0), Catalog.GROUP)
-                    .membership()
-                    .contains(cluster.id(3)));
+        .until(() ->
+            LocalReplica.of(cluster.node(0), Catalog.GROUP).membership().contains(cluster.id(3)));
     Exception refused =
         assertThrows(
             CompletionException.class,
@@ -352,10 +349,9 @@ final class LastStateTest {
       ControlResult forced = intact.control().changeMembership(0, 0, removal, true).join();
       assertEquals(Status.OK, forced.status());
       Wait.seconds(30)
-          .until(
-              () ->
-                  LocalReplica.of(intact, 0).report().chosenUpTo()
-                      > LocalReplica.of(intact, 0).membership().version());
+          .until(() ->
+              LocalReplica.of(intact, 0).report().chosenUpTo()
+                  > LocalReplica.of(intact, 0).membership().version());
       Exception kept =
           assertThrows(
               CompletionException.class, () -> intact.control().local().removeGroup(0).join());

@@ -163,12 +163,10 @@ final class LogBoundChurnTest {
   private void write(int rounds) {
     for (int round = 0; round < rounds; round++) {
       List<CompletableFuture<ProposeResult>> results = new ArrayList<>();
-      commands.forEach(
-          (name, sent) -> {
-            sent.add(ProposeOptions.DEFAULT.withRequestId(VirtualBed.current().requestId()));
-            results.add(
-                client.handle(name).propose(new byte[VALUE_BYTES], sent.get(sent.size() - 1)));
-          });
+      commands.forEach((name, sent) -> {
+        sent.add(ProposeOptions.DEFAULT.withRequestId(VirtualBed.current().requestId()));
+        results.add(client.handle(name).propose(new byte[VALUE_BYTES], sent.get(sent.size() - 1)));
+      });
       results.forEach(each -> assertEquals(Status.OK, each.join().status(), each.join().detail()));
     }
   }
@@ -192,27 +190,22 @@ final class LogBoundChurnTest {
   /** Checks the state, the outputs of repeated requests, and the events, through one node. */
   private void assertComplete(int place) {
     cluster.node(place).ready().join();
-    commands.forEach(
-        (name, sent) -> {
-          GroupHandle group = cluster.node(place).group(name);
-          for (int index : List.of(0, sent.size() / 2, sent.size() - 1)) {
-            byte[] output =
-                group.propose(new byte[VALUE_BYTES], sent.get(index)).join().outputBytes();
-            assertEquals(index + 1, Longs.fromByteArray(output), name);
-          }
-          byte[] count = group.query(new byte[0], ReadConsistency.LINEARIZABLE).join();
-          assertEquals(sent.size(), Longs.fromByteArray(count), name);
-          List<Long> events = new ArrayList<>();
-          FeedSubscription feed =
-              group
-                  .feed()
-                  .fromOldest()
-                  .listen(event -> events.add(Longs.fromByteArray(event.value())));
-          try (feed) {
-            Wait.seconds(30).until(events::size, size -> size >= sent.size());
-          }
-          assertEquals(LongStream.rangeClosed(1, sent.size()).boxed().toList(), events, name);
-        });
+    commands.forEach((name, sent) -> {
+      GroupHandle group = cluster.node(place).group(name);
+      for (int index : List.of(0, sent.size() / 2, sent.size() - 1)) {
+        byte[] output = group.propose(new byte[VALUE_BYTES], sent.get(index)).join().outputBytes();
+        assertEquals(index + 1, Longs.fromByteArray(output), name);
+      }
+      byte[] count = group.query(new byte[0], ReadConsistency.LINEARIZABLE).join();
+      assertEquals(sent.size(), Longs.fromByteArray(count), name);
+      List<Long> events = new ArrayList<>();
+      FeedSubscription feed =
+          group.feed().fromOldest().listen(event -> events.add(Longs.fromByteArray(event.value())));
+      try (feed) {
+        Wait.seconds(30).until(events::size, size -> size >= sent.size());
+      }
+      assertEquals(LongStream.rangeClosed(1, sent.size()).boxed().toList(), events, name);
+    });
     Wait.slowly(60, "health").until(() -> cluster.node(place).health().problems(), List::isEmpty);
   }
 
@@ -314,13 +307,12 @@ final class LogBoundChurnTest {
     startCluster(Set.of());
     boolean[] hasWritten = {false};
     ClusterBackup.of(cluster.node(0))
-        .onProgress(
-            progress -> {
-              if (!hasWritten[0] && progress.bytes() > 0) {
-                hasWritten[0] = true;
-                write(3 * ROUNDS_FOR_BOUND);
-              }
-            })
+        .onProgress(progress -> {
+          if (!hasWritten[0] && progress.bytes() > 0) {
+            hasWritten[0] = true;
+            write(3 * ROUNDS_FOR_BOUND);
+          }
+        })
         .writeTo(directory.resolve("disturbed"));
     assertTrue(hasWritten[0]);
     ClusterBackup.of(cluster.node(0)).writeTo(directory.resolve("backup"));

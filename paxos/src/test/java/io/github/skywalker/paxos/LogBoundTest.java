@@ -338,10 +338,8 @@ final class LogBoundTest {
 
   private List<GroupReport> reports() {
     return IntStream.range(0, GROUPS)
-        .mapToObj(
-            i ->
-                LocalReplica.of(cluster.node(0), cluster.catalog(0).findGroup("g" + i).join())
-                    .report())
+        .mapToObj(i ->
+            LocalReplica.of(cluster.node(0), cluster.catalog(0).findGroup("g" + i).join()).report())
         .toList();
   }
 

@@ -40,10 +40,8 @@ final class LostFounderTest {
       for (int id = 2; id <= 3; id++) {
         cluster.start(id);
         MembershipChange add = new MembershipChange.Add(cluster.member(id));
-        await(
-            () ->
-                cluster.node(1).control().changeEverywhere(add).join().get(0).status()
-                    == Status.OK);
+        await(() ->
+            cluster.node(1).control().changeEverywhere(add).join().get(0).status() == Status.OK);
       }
       cluster.catchUp(2);
       cluster.catchUp(3);

@@ -285,16 +285,15 @@ class MachineLifeTest {
   void theMachinesOfATypeThatFailsAreClosed() throws Exception {
     List<GatedMachine> made = new CopyOnWriteArrayList<>();
     Node node =
-        startManaged(
-            group -> {
-              made.add(new GatedMachine("nothing"));
-              group.machine(made.get(made.size() - 1));
-              if (made.size() == 1) {
-                throw new IOException("told to fail");
-              } else if (made.size() == 2) {
-                group.maxProposalBytes(3 << 20); // More than half a segment.
-              }
-            });
+        startManaged(group -> {
+          made.add(new GatedMachine("nothing"));
+          group.machine(made.get(made.size() - 1));
+          if (made.size() == 1) {
+            throw new IOException("told to fail");
+          } else if (made.size() == 2) {
+            group.maxProposalBytes(3 << 20); // More than half a segment.
+          }
+        });
 
     int id = node.control().catalog().createGroup("a", "gated", 1).join();
 
@@ -336,11 +335,10 @@ class MachineLifeTest {
     GatedMachine gate = new GatedMachine("configure");
     machines.put(0, gate);
     Node node =
-        startManaged(
-            group -> {
-              gate.call("configure");
-              group.machine(gate);
-            });
+        startManaged(group -> {
+          gate.call("configure");
+          group.machine(gate);
+        });
     var unused = node.control().catalog().createGroup("blocked", "gated", 1);
     gate.awaitBlocked();
 

@@ -167,11 +167,9 @@ final class MachineSupplierTest {
     int group = cluster.startFirst(3).node(0).group("visits").create(TYPE, 3).join();
     cluster
         .runningNodes()
-        .forEach(
-            node ->
-                Wait.seconds(30)
-                    .until(
-                        () -> node.groups().contains(group) && node.health().problems().isEmpty()));
+        .forEach(node ->
+            Wait.seconds(30)
+                .until(() -> node.groups().contains(group) && node.health().problems().isEmpty()));
     return group;
   }
 

@@ -93,10 +93,8 @@ final class ManagedBlockingTest {
     await(loading::isDone);
     try {
       cluster.catalog(0).deleteGroup("a").join();
-      await(
-          () ->
-              IntStream.range(0, 3)
-                  .noneMatch(place -> cluster.node(place).groups().contains(group)));
+      await(() ->
+          IntStream.range(0, 3).noneMatch(place -> cluster.node(place).groups().contains(group)));
       // Each log syncs these records after the removal.
       cluster.catalog(0).createGroup("b", TYPE, 3).join();
       cluster.awaitSettled(0, layout -> true);

@@ -215,11 +215,8 @@ public final class ManagedCluster implements AutoCloseable {
         layout ->
             condition.test(layout)
                 && layout.groups().stream()
-                    .allMatch(
-                        group ->
-                            group.move().isEmpty()
-                                && !group.lacksReplicas()
-                                && group.master() != 0));
+                    .allMatch(group ->
+                        group.move().isEmpty() && !group.lacksReplicas() && group.master() != 0));
   }
 
   /** Returns the number of the application's groups of which a node is a member. */

@@ -118,9 +118,8 @@ final class ManagedFaultsTest {
         catalog.deleteGroup("a").join();
         List<CompletableFuture<byte[]>> reads =
             IntStream.range(0, 4)
-                .mapToObj(
-                    place ->
-                        cluster.node(place).query(id, new byte[0], ReadConsistency.LINEARIZABLE))
+                .mapToObj(place ->
+                    cluster.node(place).query(id, new byte[0], ReadConsistency.LINEARIZABLE))
                 .toList();
         reads.forEach(read -> assertThrows(CompletionException.class, read::join));
       }

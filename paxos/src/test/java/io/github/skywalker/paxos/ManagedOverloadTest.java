@@ -83,11 +83,10 @@ final class ManagedOverloadTest {
                 TYPE,
                 group ->
                     group
-                        .machine(
-                            execution -> {
-                              VirtualBed.work(ofSeconds(1).dividedBy(capacity));
-                              return null;
-                            })
+                        .machine(execution -> {
+                          VirtualBed.work(ofSeconds(1).dividedBy(capacity));
+                          return null;
+                        })
                         .maxPendingProposals(maxPending)
                         .balanceMaster(false)
                         .onMaster((id, master) -> masterChanges++));

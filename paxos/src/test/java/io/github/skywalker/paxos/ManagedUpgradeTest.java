@@ -236,12 +236,11 @@ class ManagedUpgradeTest {
   }
 
   private void assertGroupsHoldTheirValues() {
-    expected.forEach(
-        (group, values) -> {
-          clients.forEach(client -> assertEquals(values, read(client, group), group));
-          cluster.nodes().forEach(node -> assertEquals(values, read(node, group), node::toString));
-          cluster.awaitReplicas(group, values);
-        });
+    expected.forEach((group, values) -> {
+      clients.forEach(client -> assertEquals(values, read(client, group), group));
+      cluster.nodes().forEach(node -> assertEquals(values, read(node, group), node::toString));
+      cluster.awaitReplicas(group, values);
+    });
   }
 
   /** Stops the loads, and reads their values with a client of the release that connects now. */

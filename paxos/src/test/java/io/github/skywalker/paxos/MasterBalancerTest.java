@@ -130,22 +130,21 @@ final class MasterBalancerTest {
     }
 
     private synchronized void proposeEverywhere(int number) {
-      nodes.forEach(
-          (id, node) -> {
-            int group = (number + 10 * id) % GROUPS;
-            long begun = System.nanoTime();
-            pending.get(id).incrementAndGet();
-            node.propose(
-                group,
-                bytes("x"),
-                result -> {
-                  waitMillis.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
-                  if (result.status() != Status.OK) {
-                    failures.add("node " + id + ", group " + group + ": " + result);
-                  }
-                  pending.get(id).decrementAndGet();
-                });
-          });
+      nodes.forEach((id, node) -> {
+        int group = (number + 10 * id) % GROUPS;
+        long begun = System.nanoTime();
+        pending.get(id).incrementAndGet();
+        node.propose(
+            group,
+            bytes("x"),
+            result -> {
+              waitMillis.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
+              if (result.status() != Status.OK) {
+                failures.add("node " + id + ", group " + group + ": " + result);
+              }
+              pending.get(id).decrementAndGet();
+            });
+      });
     }
 
     @Override
@@ -171,14 +170,10 @@ final class MasterBalancerTest {
           cluster.stop(id);
           cluster.start(id);
           int restarted = id;
-          await(
-              () ->
-                  cluster.node(restarted).groups().stream()
-                      .allMatch(
-                          group ->
-                              LocalReplica.of(cluster.node(restarted), group)
-                                  .master()
-                                  .isPresent()));
+          await(() ->
+              cluster.node(restarted).groups().stream()
+                  .allMatch(group ->
+                      LocalReplica.of(cluster.node(restarted), group).master().isPresent()));
           clients.use(id);
         }
         awaitLed(cluster, even);

@@ -132,17 +132,16 @@ final class MasterListenerTest {
       int next = master % 3 + 1;
       cluster.catchUp(next);
       var moved = cluster.node(master).control().moveMaster(0, next);
-      await(
-          () -> {
-            for (int id = 1; id <= 3; id++) {
-              OptionalLong token = LocalReplica.of(cluster.node(id), 0).fencingToken();
-              assertEquals(LocalReplica.of(cluster.node(id), 0).isMaster(), token.isPresent());
-              if (token.isPresent()) {
-                assertEquals(id, owners.merge(token.getAsLong(), id, (first, later) -> first));
-              }
-            }
-            return jobs.equals(Set.of(next));
-          });
+      await(() -> {
+        for (int id = 1; id <= 3; id++) {
+          OptionalLong token = LocalReplica.of(cluster.node(id), 0).fencingToken();
+          assertEquals(LocalReplica.of(cluster.node(id), 0).isMaster(), token.isPresent());
+          if (token.isPresent()) {
+            assertEquals(id, owners.merge(token.getAsLong(), id, (first, later) -> first));
+          }
+        }
+        return jobs.equals(Set.of(next));
+      });
       assertEquals(Status.OK, moved.join().status());
       master = next;
     }

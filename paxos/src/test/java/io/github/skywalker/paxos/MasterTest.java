@@ -135,11 +135,9 @@ final class MasterTest {
       await(() -> cluster.master() != first);
       int second = cluster.master();
       assertEquals(Status.OK, cluster.propose(first, "x").status());
-      await(
-          () ->
-              heard.stream()
-                  .anyMatch(
-                      master -> master.isPresent() && master.get().member().nodeId() == second));
+      await(() ->
+          heard.stream()
+              .anyMatch(master -> master.isPresent() && master.get().member().nodeId() == second));
       ControlResult refused =
           cluster.node(first).control().local().retireMaster(0).get(20, TimeUnit.SECONDS);
       assertEquals(Status.NOT_MASTER, refused.status());
@@ -222,10 +220,8 @@ final class MasterTest {
           IntStream.range(0, cluster.groups).boxed().collect(groupingBy(cluster::master));
       int node = Collections.max(led.keySet(), comparing(id -> led.get(id).size()));
       List<Integer> groups = led.get(node);
-      await(
-          () ->
-              groups.stream()
-                  .allMatch(group -> LocalReplica.of(cluster.node(node), group).isMaster()));
+      await(() ->
+          groups.stream().allMatch(group -> LocalReplica.of(cluster.node(node), group).isMaster()));
 
       int handedOver = groups.remove(0);
       var result = cluster.node(node).control().local().retireMaster(handedOver);

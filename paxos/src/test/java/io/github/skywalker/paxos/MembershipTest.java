@@ -189,10 +189,9 @@ final class MembershipTest {
       cluster.stop(away);
       cluster.node(master).control().local().removeGroup(0).get(30, TimeUnit.SECONDS);
       cluster.start(away);
-      await(
-          () ->
-              LocalReplica.of(cluster.node(away), 0).isMaster()
-                  || LocalReplica.of(cluster.node(third), 0).isMaster());
+      await(() ->
+          LocalReplica.of(cluster.node(away), 0).isMaster()
+              || LocalReplica.of(cluster.node(third), 0).isMaster());
       assertEquals(Status.OK, cluster.propose(away, "y").status());
     }
   }
@@ -304,10 +303,9 @@ final class MembershipTest {
         assertEquals(Status.OK, result.status(), result.detail());
       }
       assertFalse(LocalReplica.of(cluster.node(master), 0).isMaster());
-      await(
-          () ->
-              LocalReplica.of(cluster.node(other), 0).master().orElseThrow().member().nodeId()
-                  != master);
+      await(() ->
+          LocalReplica.of(cluster.node(other), 0).master().orElseThrow().member().nodeId()
+              != master);
     }
   }
 

@@ -85,10 +85,9 @@ final class MessagePolicyTest {
   void aChangeOfThePolicyAppliesToLaterMessagesAndAFailureRefuses() {
     ClientPolicy open = OWN.withMessages((from, to) -> true);
     ClientPolicy failing =
-        OWN.withMessages(
-            (from, to) -> {
-              throw new IllegalStateException("The directory of tenants is down");
-            });
+        OWN.withMessages((from, to) -> {
+          throw new IllegalStateException("The directory of tenants is down");
+        });
     int sent = 0;
     for (ClientPolicy next : List.of(OWN, open, OWN, failing, open)) {
       policy = next;

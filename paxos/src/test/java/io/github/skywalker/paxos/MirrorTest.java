@@ -104,11 +104,10 @@ final class MirrorTest {
 
   private void awaitEqual(Copy copy, FeedSubscription subscription) {
     Wait.seconds(60)
-        .untilAsserted(
-            () -> {
-              makeCalls();
-              assertEquals(cluster.counts, copy.groups, subscription.ended()::toString);
-            });
+        .untilAsserted(() -> {
+          makeCalls();
+          assertEquals(cluster.counts, copy.groups, subscription.ended()::toString);
+        });
   }
 
   @Test
@@ -203,11 +202,10 @@ final class MirrorTest {
     cluster.nodes.catalog(0).createGroup("a", EchoMachine.TYPE, 3).join();
 
     Wait.seconds(30)
-        .until(
-            () -> {
-              makeCalls();
-              return subscription.started().isDone();
-            });
+        .until(() -> {
+          makeCalls();
+          return subscription.started().isDone();
+        });
     subscription.started().join();
     assertEquals(Map.of(), copy.groups);
   }

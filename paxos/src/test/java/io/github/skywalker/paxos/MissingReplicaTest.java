@@ -79,16 +79,15 @@ final class MissingReplicaTest {
               .health()
               .toString()
               .contains("warning: group 7: the data directory contains the group"));
-      await(
-          () ->
-              cluster
-                  .node(1)
-                  .health()
-                  .toString()
-                  .startsWith(
-                      "ready\n"
-                          + "warning: group 7: node 3 is a member, but the group is not open on"
-                          + " it"));
+      await(() ->
+          cluster
+              .node(1)
+              .health()
+              .toString()
+              .startsWith(
+                  "ready\n"
+                      + "warning: group 7: node 3 is a member, but the group is not open on"
+                      + " it"));
       NodeReport report =
           cluster
               .node(2)
@@ -96,18 +95,15 @@ final class MissingReplicaTest {
               .report(3, ClusterControl.GroupSelection.NONE)
               .get(30, TimeUnit.SECONDS);
       assertEquals(1, report.warnings().size(), report.toString());
-      await(
-          () ->
-              checkStop(cluster.node(2), 1)
-                  .equals(
-                      "group 7: without node 1, only 1 of 3 members would vote: node 3 has not"
-                          + " opened the group"));
+      await(() ->
+          checkStop(cluster.node(2), 1)
+              .equals(
+                  "group 7: without node 1, only 1 of 3 members would vote: node 3 has not"
+                      + " opened the group"));
 
       create(cluster, 3, 1, 2, 3);
-      await(
-          () ->
-              Stream.of(1, 2, 3)
-                  .allMatch(id -> cluster.node(id).health().toString().equals("ready")));
+      await(() ->
+          Stream.of(1, 2, 3).allMatch(id -> cluster.node(id).health().toString().equals("ready")));
       await(() -> checkStop(cluster.node(2), 1).equals("safe to stop"));
     }
   }
@@ -179,10 +175,9 @@ final class MissingReplicaTest {
       assertTrue(other.detail().contains("on nodes [2, 3], and was not changed"), other.detail());
 
       for (Node node : List.of(cluster.node(2), first)) {
-        await(
-            () ->
-                node.control().changeEverywhere(remove).join().values().stream()
-                    .allMatch(result -> result.status() == Status.OK));
+        await(() ->
+            node.control().changeEverywhere(remove).join().values().stream()
+                .allMatch(result -> result.status() == Status.OK));
       }
       assertFalse(LocalReplica.of(cluster.node(2), OTHER).membership().contains(3));
     }

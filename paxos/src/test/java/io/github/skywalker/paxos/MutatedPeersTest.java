@@ -351,12 +351,11 @@ final class MutatedPeersTest {
       GroupReport report = LocalReplica.of(node, GROUP).report();
       report
           .haltReason()
-          .ifPresent(
-              reason ->
-                  assertTrue(
-                      reason.startsWith("a rule of the protocol is broken")
-                          || reason.startsWith("this node has executed other values"),
-                      reason));
+          .ifPresent(reason ->
+              assertTrue(
+                  reason.startsWith("a rule of the protocol is broken")
+                      || reason.startsWith("this node has executed other values"),
+                  reason));
       return report.haltReason().isPresent();
     }
 
@@ -411,11 +410,10 @@ final class MutatedPeersTest {
 
     @Override
     public BoundAddress bind(RunLoop itsLoop, NodeOptions options) {
-      return new SimulatedAddress(
-          (dataId, boot, admission, itsReceiver) -> {
-            receiver = itsReceiver;
-            return new RecordingNetwork();
-          });
+      return new SimulatedAddress((dataId, boot, admission, itsReceiver) -> {
+        receiver = itsReceiver;
+        return new RecordingNetwork();
+      });
     }
 
     /** Records the last checkpoint offer and the last canvass of the node. */

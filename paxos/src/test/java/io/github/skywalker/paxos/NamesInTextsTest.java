@@ -63,11 +63,10 @@ final class NamesInTextsTest {
     Request request = request(node, line);
     String text =
         ended(request.runThrough(door))
-            .handle(
-                (report, failure) ->
-                    failure == null
-                        ? request.show(report) + request.complaint(report)
-                        : Request.reason(failure))
+            .handle((report, failure) ->
+                failure == null
+                    ? request.show(report) + request.complaint(report)
+                    : Request.reason(failure))
             .join();
     texts.add(BESIDE_LABEL.matcher(text).replaceAll(""));
     return text;

@@ -181,10 +181,9 @@ final class NodeAttributesTest {
       cluster.stop(1);
       cluster.stop(2);
       Wait.seconds(30)
-          .until(
-              () ->
-                  cluster.node(0).groups().stream()
-                      .noneMatch(id -> LocalReplica.of(cluster.node(0), id).isMaster()));
+          .until(() ->
+              cluster.node(0).groups().stream()
+                  .noneMatch(id -> LocalReplica.of(cluster.node(0), id).isMaster()));
       assertEquals(Status.TIMEOUT, failureOf(group.withTimeout(Duration.ofSeconds(1))));
     }
   }

@@ -169,19 +169,17 @@ final class NodeBoundsTest {
                 .propose(new byte[valueBytes])
                 .thenAccept(result -> results.add(result.status()));
       }
-      await(
-          () -> {
-            List<Applier> all = groups.stream().map(id -> replica(0, id).applier()).toList();
-            most[0] =
-                Math.max(
-                    most[0],
-                    all.stream().map(Applier::queue).mapToLong(ApplyQueue::heldBytes).sum());
-            most[1] =
-                Math.max(
-                    most[1],
-                    all.stream().map(Applier::queue).mapToLong(ApplyQueue::unappliedBytes).sum());
-            return results.size() == 4 * groups.size();
-          });
+      await(() -> {
+        List<Applier> all = groups.stream().map(id -> replica(0, id).applier()).toList();
+        most[0] =
+            Math.max(
+                most[0], all.stream().map(Applier::queue).mapToLong(ApplyQueue::heldBytes).sum());
+        most[1] =
+            Math.max(
+                most[1],
+                all.stream().map(Applier::queue).mapToLong(ApplyQueue::unappliedBytes).sum());
+        return results.size() == 4 * groups.size();
+      });
     }
 
     assertEquals(List.of(Status.OK), results.stream().distinct().toList());
@@ -275,20 +273,17 @@ final class NodeBoundsTest {
     long[] most = {0};
 
     CompletableFuture<Void> ready = cluster.start(0).ready();
-    await(
-        () -> {
-          List<Applier> open =
-              groups.stream()
-                  .filter(id -> cluster.node(0).groups().contains(id))
-                  .map(id -> replica(0, id).applier())
-                  .toList();
-          most[0] =
-              Math.max(
-                  most[0],
-                  open.stream().map(Applier::queue).mapToLong(ApplyQueue::heldBytes).sum());
-          return ready.isDone()
-              && open.stream().allMatch(each -> each.queue().unappliedBytes() == 0);
-        });
+    await(() -> {
+      List<Applier> open =
+          groups.stream()
+              .filter(id -> cluster.node(0).groups().contains(id))
+              .map(id -> replica(0, id).applier())
+              .toList();
+      most[0] =
+          Math.max(
+              most[0], open.stream().map(Applier::queue).mapToLong(ApplyQueue::heldBytes).sum());
+      return ready.isDone() && open.stream().allMatch(each -> each.queue().unappliedBytes() == 0);
+    });
 
     assertTrue(most[0] > START_BYTES / 2, "the machines have not lagged");
     assertTrue(most[0] <= START_BYTES + 2 * LARGE_VALUE_BYTES, most[0] + " bytes were held");

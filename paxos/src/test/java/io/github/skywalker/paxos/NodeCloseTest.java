@@ -128,10 +128,9 @@ final class NodeCloseTest {
   private static List<Thread> threadsOf(Class<?> code) {
     return Thread.getAllStackTraces().entrySet().stream()
         .filter(entry -> entry.getKey() != Thread.currentThread())
-        .filter(
-            entry ->
-                Arrays.stream(entry.getValue())
-                    .anyMatch(frame -> frame.getClassName().startsWith(code.getName())))
+        .filter(entry ->
+            Arrays.stream(entry.getValue())
+                .anyMatch(frame -> frame.getClassName().startsWith(code.getName())))
         .map(Map.Entry::getKey)
         .toList();
   }
@@ -148,16 +147,9 @@ final class NodeCloseTest {
         results.add(cluster.node(1).propose(0, bytes("value " + i)));
         await(() -> LocalReplica.of(cluster.node(1), 0).report().chosenUpTo() > before);
       }
-      await(
-          () ->
-              ((PaxosNode) cluster.node(1))
-                      .groups
-                      .find(0)
-                      .applier()
-                      .machines()
-                      .calls()
-                      .blockedNanos()
-                  > 0);
+      await(() ->
+          ((PaxosNode) cluster.node(1)).groups.find(0).applier().machines().calls().blockedNanos()
+              > 0);
       entered.countDown();
       closeWhileBlocked(cluster);
       for (CompletableFuture<ProposeResult> result : results) {

@@ -324,10 +324,9 @@ final class NodeTest {
       assertEquals(Status.Fate.UNKNOWN, result.fate());
       cluster.groupOptions = group -> group; // The timeout would also limit the read at node 2.
       cluster.start(2);
-      await(
-          () ->
-              LocalReplica.of(cluster.node(1), 0).isMaster()
-                  || LocalReplica.of(cluster.node(2), 0).isMaster());
+      await(() ->
+          LocalReplica.of(cluster.node(1), 0).isMaster()
+              || LocalReplica.of(cluster.node(2), 0).isMaster());
       ProposeResult next = cluster.propose(1, "next");
       while (next.status() != Status.OK) {
         next = cluster.propose(1, "next");
@@ -433,10 +432,8 @@ final class NodeTest {
       assertEquals(3, report.membership().members().size());
       int follower = cluster.other(master);
       cluster.catchUp(follower);
-      await(
-          () ->
-              LocalReplica.of(cluster.node(follower), 0).report().phase()
-                  == GroupReport.Phase.IDLE);
+      await(() ->
+          LocalReplica.of(cluster.node(follower), 0).report().phase() == GroupReport.Phase.IDLE);
     }
   }
 }

@@ -97,10 +97,9 @@ final class NodeThreadsTest {
         assertTrue(refused.detail().contains("5 proposals on this node"), refused.detail());
       }
       // A barrier waits for the machine only if a decided value is not applied yet.
-      await(
-          () ->
-              LocalReplica.of(node, 0).report().chosenUpTo()
-                  > LocalReplica.of(node, 0).report().appliedUpTo());
+      await(() ->
+          LocalReplica.of(node, 0).report().chosenUpTo()
+              > LocalReplica.of(node, 0).report().appliedUpTo());
       CompletableFuture<Long> read =
           LocalReplica.of(node, 0).readBarrier(ReadConsistency.LINEARIZABLE);
       ExecutionException refused =

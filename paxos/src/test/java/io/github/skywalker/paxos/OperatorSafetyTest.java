@@ -132,11 +132,10 @@ final class OperatorSafetyTest {
     List<Integer> others = placesOf(group).stream().filter(place -> place != master).toList();
     assertEquals(
         Status.OK, cluster.node(master).propose(former, "old".getBytes(UTF_8)).join().status());
-    others.forEach(
-        place ->
-            LocalReplica.of(cluster.node(place), former)
-                .readBarrier(ReadConsistency.LINEARIZABLE)
-                .join());
+    others.forEach(place ->
+        LocalReplica.of(cluster.node(place), former)
+            .readBarrier(ReadConsistency.LINEARIZABLE)
+            .join());
 
     byte[] last = new byte[1000];
     cluster.worlds.get(others.get(voter)).drops =

@@ -96,16 +96,15 @@ class ReadConsistencyTest {
       assertTrue(syncs.get() > 0);
       // Votes for earlier values may still be on their way to a disk. In that case, the reads are
       // repeated.
-      await(
-          () -> {
-            int before = syncs.get();
-            for (int i = 0; i < 30; i++) {
-              LocalReplica.of(cluster.node(1 + i % 3), 0)
-                  .readBarrier(ReadConsistency.LINEARIZABLE)
-                  .join();
-            }
-            return syncs.get() == before;
-          });
+      await(() -> {
+        int before = syncs.get();
+        for (int i = 0; i < 30; i++) {
+          LocalReplica.of(cluster.node(1 + i % 3), 0)
+              .readBarrier(ReadConsistency.LINEARIZABLE)
+              .join();
+        }
+        return syncs.get() == before;
+      });
     }
   }
 

@@ -44,10 +44,9 @@ final class ReadinessTest {
       };
   private static final GroupType THROWS =
       group ->
-          group.machine(
-              execution -> {
-                throw new IllegalStateException("no such column");
-              });
+          group.machine(execution -> {
+            throw new IllegalStateException("no such column");
+          });
   private static final GroupType DOES_NOT_FIT =
       group -> group.machine(execution -> null).maxProposalBytes(3 << 20);
 

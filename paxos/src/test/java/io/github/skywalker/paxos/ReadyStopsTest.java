@@ -51,12 +51,11 @@ final class ReadyStopsTest {
     VirtualBed.pass(Duration.ofSeconds(15)); // The faults of a new group are expected.
     world.full = true;
     Wait.seconds(10)
-        .until(
-            () -> {
-              cluster.catalog(1).pauseMoves().join();
-              cluster.catalog(1).resumeMoves().join();
-              return stateOfCatalog(full) == State.PAUSED;
-            });
+        .until(() -> {
+          cluster.catalog(1).pauseMoves().join();
+          cluster.catalog(1).resumeMoves().join();
+          return stateOfCatalog(full) == State.PAUSED;
+        });
 
     assertFalse(full.health().isReady());
     assertTrue(cluster.node(1).health().isReady());

@@ -74,32 +74,30 @@ final class RefusedProcessTest {
 
   @Test
   void aNodeThatIsRefusedWhileOpeningItsGroupsHaltsThem() throws Exception {
-    startRefused(
-        (cluster, excluded) ->
-            cluster.probe =
-                new Probe() {
-                  @Override
-                  public void recovered(int group, Replica replica) {
-                    await(() -> excluded.getCount() == 0);
-                  }
-                });
+    startRefused((cluster, excluded) ->
+        cluster.probe =
+            new Probe() {
+              @Override
+              public void recovered(int group, Replica replica) {
+                await(() -> excluded.getCount() == 0);
+              }
+            });
   }
 
   /** The node knows no peer yet, and connects to those that take it for the earlier one. */
   @Test
   void aNodeThatIsRefusedWhileItStartsClosesItsNetwork() throws Exception {
-    startRefused(
-        (cluster, excluded) -> {
-          cluster.world(1).expectsAnyDirectory = true;
-          cluster.world(3).expectsAnyDirectory = true;
-          cluster.world(2).networkOpened =
-              () -> {
-                await(() -> excluded.getCount() == 0);
-                boolean shared = TestCluster.GROUP_LOOPS == 1;
-                passThrough(cluster, shared ? "skywalker-2-groups-0" : "skywalker-2-network");
-                passThrough(cluster, "skywalker-2-background-0");
-              };
-        });
+    startRefused((cluster, excluded) -> {
+      cluster.world(1).expectsAnyDirectory = true;
+      cluster.world(3).expectsAnyDirectory = true;
+      cluster.world(2).networkOpened =
+          () -> {
+            await(() -> excluded.getCount() == 0);
+            boolean shared = TestCluster.GROUP_LOOPS == 1;
+            passThrough(cluster, shared ? "skywalker-2-groups-0" : "skywalker-2-network");
+            passThrough(cluster, "skywalker-2-background-0");
+          };
+    });
   }
 
   /** Waits until a loop of node 2 has run all tasks that it has now. */

@@ -132,11 +132,10 @@ class ReleasedDataTest {
 
   /** The index of the log must be used as it is, because rebuilding it would delay each start. */
   private void assertTheIndexWasNotRebuilt() {
-    worlds.forEach(
-        (id, world) -> {
-          assertTrue(world.index.held.size() >= 4, () -> "Node " + id + ": " + world.index.held);
-          assertEquals(Set.of(), world.index.heldAndPut, () -> "Node " + id);
-        });
+    worlds.forEach((id, world) -> {
+      assertTrue(world.index.held.size() >= 4, () -> "Node " + id + ": " + world.index.held);
+      assertEquals(Set.of(), world.index.heldAndPut, () -> "Node " + id);
+    });
   }
 
   @ParameterizedTest

@@ -287,10 +287,9 @@ final class ReleasedDataWriter {
     if (LocalReplica.of(nodes.get(3), DAMAGED).isMaster()) {
       nodes.get(3).control().local().retireMaster(DAMAGED).get(30, TimeUnit.SECONDS);
     }
-    await(
-        () ->
-            LocalReplica.of(nodes.get(1), DAMAGED).isMaster()
-                || LocalReplica.of(nodes.get(2), DAMAGED).isMaster());
+    await(() ->
+        LocalReplica.of(nodes.get(1), DAMAGED).isMaster()
+            || LocalReplica.of(nodes.get(2), DAMAGED).isMaster());
     Map<Integer, Integer> valuesBehind = Map.of(RELEARNED, 10, DAMAGED, 1);
     for (int group : List.of(RELEARNED, DAMAGED)) {
       String value = "the value of group " + group + " that is damaged on node 3";
@@ -303,13 +302,10 @@ final class ReleasedDataWriter {
       flipBit("the value of group " + group + " that is damaged on node 3");
     }
     start(3);
-    await(
-        () ->
-            LocalReplica.of(nodes.get(3), DAMAGED).report().phase() == GroupReport.Phase.LEARNING);
-    await(
-        () ->
-            LocalReplica.of(nodes.get(3), RELEARNED).report().phase()
-                != GroupReport.Phase.LEARNING);
+    await(() ->
+        LocalReplica.of(nodes.get(3), DAMAGED).report().phase() == GroupReport.Phase.LEARNING);
+    await(() ->
+        LocalReplica.of(nodes.get(3), RELEARNED).report().phase() != GroupReport.Phase.LEARNING);
     require(
         LocalReplica.of(nodes.get(3), DAMAGED).report().haltReason().isPresent(),
         "group 5 is to learn for good");

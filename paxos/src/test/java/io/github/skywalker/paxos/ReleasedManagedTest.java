@@ -144,10 +144,8 @@ class ReleasedManagedTest {
     List<String> expected = lines(PLACEMENT);
     for (Node node : nodes) {
       Await.slowly(60, "the placement")
-          .untilAsserted(
-              () ->
-                  assertEquals(
-                      expected, ReleasedNodes.placement(node.control().catalog().layout())));
+          .untilAsserted(() ->
+              assertEquals(expected, ReleasedNodes.placement(node.control().catalog().layout())));
     }
   }
 

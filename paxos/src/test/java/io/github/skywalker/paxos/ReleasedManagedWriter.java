@@ -156,9 +156,8 @@ final class ReleasedManagedWriter {
   private void write(String text) throws IOException {
     try (Client client = Client.connect(ADDRESSES.get(0))) {
       for (Layout.Group group : ReleasedNodes.groups(catalog().layout()).toList()) {
-        nodes.forEach(
-            (place, node) ->
-                require(node.propose(group.id(), bytes("node " + place + " " + text))));
+        nodes.forEach((place, node) ->
+            require(node.propose(group.id(), bytes("node " + place + " " + text))));
         ProposeOptions once = ProposeOptions.DEFAULT.withRequestId(RequestId.create());
         require(client.group(group.name()).propose(bytes(group.name() + " " + text), once));
       }
@@ -198,14 +197,13 @@ final class ReleasedManagedWriter {
   }
 
   private void awaitSettled() {
-    await(
-        () -> {
-          Layout layout = catalog().layout();
-          return ReleasedNodes.isSettled(layout)
-              && layout.nodes().stream().filter(Layout.Host::isUp).count() == NODES
-              && ReleasedNodes.groups(layout)
-                  .allMatch(group -> group.replicas().size() == group.wantedReplicas());
-        });
+    await(() -> {
+      Layout layout = catalog().layout();
+      return ReleasedNodes.isSettled(layout)
+          && layout.nodes().stream().filter(Layout.Host::isUp).count() == NODES
+          && ReleasedNodes.groups(layout)
+              .allMatch(group -> group.replicas().size() == group.wantedReplicas());
+    });
   }
 
   private static void require(CompletableFuture<ProposeResult> proposal) {

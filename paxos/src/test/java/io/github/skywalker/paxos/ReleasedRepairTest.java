@@ -111,10 +111,9 @@ final class ReleasedRepairTest {
             .map(Dispute.Replica::nodeId)
             .toList());
     Wait.seconds(30)
-        .until(
-            () ->
-                LocalReplica.of(cluster.node(FAULTY), group).report().state()
-                    == GroupReport.State.DISPUTED);
+        .until(() ->
+            LocalReplica.of(cluster.node(FAULTY), group).report().state()
+                == GroupReport.State.DISPUTED);
 
     int right = cluster.node(0).self().nodeId();
     assertEquals(Status.OK, cluster.node(0).control().resolveDispute(group, right).join().status());

@@ -111,14 +111,13 @@ final class RemoteControlTest {
     assertEquals(Status.HALTED, halted.status());
 
     ClusterControl control = cluster.node(3).control();
-    await(
-        () -> {
-          try {
-            return report(control, 1, "", 3).haltedGroups() == 1;
-          } catch (Exception failed) {
-            throw new AssertionError(failed);
-          }
-        });
+    await(() -> {
+      try {
+        return report(control, 1, "", 3).haltedGroups() == 1;
+      } catch (Exception failed) {
+        throw new AssertionError(failed);
+      }
+    });
     NodeReport report = report(control, 1, "", 3);
     assertFalse(report.isReady());
     assertEquals(List.of(7, 0, 1), ids(report));
@@ -151,10 +150,8 @@ final class RemoteControlTest {
     ClusterControl control = cluster.node(1).control();
     NodeControl second = control.on(2);
     transfer(control, 5, 2);
-    await(
-        () ->
-            second.retireMaster(5).join().isOk()
-                || !LocalReplica.of(cluster.node(2), 5).isMaster());
+    await(() ->
+        second.retireMaster(5).join().isOk() || !LocalReplica.of(cluster.node(2), 5).isMaster());
     await(() -> second.retireMaster(5).join().master().isPresent());
 
     assertEquals(Status.OK, get(second.pauseLogCleaner(5)).status());
@@ -186,14 +183,13 @@ final class RemoteControlTest {
    * become masters meanwhile.
    */
   private void transfer(ClusterControl control, int group, int to) {
-    await(
-        () -> {
-          cluster.master(group);
-          if (!LocalReplica.of(cluster.node(to), group).isMaster()) {
-            control.moveMaster(group, to).join();
-          }
-          return LocalReplica.of(cluster.node(to), group).isMaster();
-        });
+    await(() -> {
+      cluster.master(group);
+      if (!LocalReplica.of(cluster.node(to), group).isMaster()) {
+        control.moveMaster(group, to).join();
+      }
+      return LocalReplica.of(cluster.node(to), group).isMaster();
+    });
   }
 
   @Test
@@ -212,13 +208,12 @@ final class RemoteControlTest {
   void aNodeThatIsDownIsNamedWithTheReason() throws Exception {
     cluster.stop(3);
     ClusterControl control = cluster.node(1).control();
-    await(
-        () -> {
-          var answer = control.report(3, GroupSelection.NONE);
-          var failed = assertThrows(ExecutionException.class, () -> get(answer));
-          assertTrue(failed.getCause() instanceof NodeException, failed.toString());
-          return failed.getMessage().contains("node 3 is not connected: ");
-        });
+    await(() -> {
+      var answer = control.report(3, GroupSelection.NONE);
+      var failed = assertThrows(ExecutionException.class, () -> get(answer));
+      assertTrue(failed.getCause() instanceof NodeException, failed.toString());
+      return failed.getMessage().contains("node 3 is not connected: ");
+    });
     assertEquals(3, control.nodes().size(), "It is still listed");
   }
 }

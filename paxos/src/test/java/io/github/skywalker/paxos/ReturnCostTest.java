@@ -192,12 +192,11 @@ final class ReturnCostTest {
           client
               .group("g" + random.nextInt(GROUPS))
               .propose(new byte[100])
-              .thenAccept(
-                  result -> {
-                    assertEquals(Status.OK, result.status());
-                    longestWrite = Math.max(longestWrite, now() - sent);
-                    openWrites--;
-                  });
+              .thenAccept(result -> {
+                assertEquals(Status.OK, result.status());
+                longestWrite = Math.max(longestWrite, now() - sent);
+                openWrites--;
+              });
       VirtualBed.pass(Duration.ofMillis(100));
     }
     Wait.seconds(30).until(() -> openWrites, open -> open == 0);

@@ -51,11 +51,10 @@ final class SecondMachine implements StateMachine {
   @Override
   public Optional<StateDigest> stateDigest() {
     byte[] now = String.join("\n", executed).getBytes(UTF_8);
-    return Optional.of(
-        () -> {
-          whileDigesting.run();
-          return now;
-        });
+    return Optional.of(() -> {
+      whileDigesting.run();
+      return now;
+    });
   }
 
   @Override

@@ -133,11 +133,10 @@ final class ShardConsumersTest {
       var unused =
           subscription
               .ended()
-              .exceptionally(
-                  failure -> {
-                    first.completeExceptionally(failure);
-                    return null;
-                  });
+              .exceptionally(failure -> {
+                first.completeExceptionally(failure);
+                return null;
+              });
       return VirtualBed.current().awaitable(first).join();
     }
   }

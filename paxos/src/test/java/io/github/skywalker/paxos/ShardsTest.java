@@ -144,11 +144,10 @@ final class ShardsTest {
   private static void assertHolds(Shards shards, int count, List<String> keys) {
     assertEquals(
         IntStream.range(0, count)
-            .mapToObj(
-                index ->
-                    keys.stream()
-                        .filter(key -> Shard.of(NAME, count, key).index() == index)
-                        .collect(Collectors.joining(",")))
+            .mapToObj(index ->
+                keys.stream()
+                    .filter(key -> Shard.of(NAME, count, key).index() == index)
+                    .collect(Collectors.joining(",")))
             .toList(),
         shards.queryAll(ALL).join().stream().map(ManagedCluster::text).toList());
   }
@@ -535,12 +534,11 @@ final class ShardsTest {
         0,
         layout ->
             layout.groups().stream()
-                    .filter(
-                        group ->
-                            group.replicas().stream()
-                                .map(Layout.Replica::nodeId)
-                                .toList()
-                                .equals(onlyMember))
+                    .filter(group ->
+                        group.replicas().stream()
+                            .map(Layout.Replica::nodeId)
+                            .toList()
+                            .equals(onlyMember))
                     .count()
                 == 3);
   }

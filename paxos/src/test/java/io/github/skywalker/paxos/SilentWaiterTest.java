@@ -64,11 +64,10 @@ final class SilentWaiterTest {
       lab.awaitCounts(301, 301, 301);
       awaitWarning(lab, 1, false);
       Wait.seconds(30)
-          .until(
-              () -> {
-                lab.write("x", 10);
-                return lab.report(1).logInstances() < 100;
-              });
+          .until(() -> {
+            lab.write("x", 10);
+            return lab.report(1).logInstances() < 100;
+          });
     }
   }
 

@@ -203,12 +203,9 @@ public final class SlowCopyCluster implements AutoCloseable {
 
   private boolean isUp(int count) {
     return nodes.runningNodes().stream()
-        .allMatch(
-            node ->
-                node.control().catalog().layout().nodes().stream()
-                        .filter(host -> host.isUp())
-                        .count()
-                    == count);
+        .allMatch(node ->
+            node.control().catalog().layout().nodes().stream().filter(host -> host.isUp()).count()
+                == count);
   }
 
   /** Starts a node with the options of this class, and does not wait until it has joined. */
@@ -280,13 +277,12 @@ public final class SlowCopyCluster implements AutoCloseable {
         client
             .group(GROUP)
             .propose(new byte[commandBytes])
-            .thenAccept(
-                result -> {
-                  answered++;
-                  if (result.status() != Status.OK) {
-                    failures.add(result.status());
-                  }
-                });
+            .thenAccept(result -> {
+              answered++;
+              if (result.status() != Status.OK) {
+                failures.add(result.status());
+              }
+            });
     writer.at(VirtualBed.current().clock().nanos() + SECOND_NANOS, this::write);
   }
 

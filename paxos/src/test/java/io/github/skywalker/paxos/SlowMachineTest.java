@@ -68,10 +68,9 @@ final class SlowMachineTest {
     try (TestCluster cluster = cluster()) {
       proposeAll(cluster, 1);
       Group slow = ((PaxosNode) cluster.node(3)).groups.find(0);
-      TestCluster.await(
-          () ->
-              slow.view().chosenUpTo()
-                  == ((PaxosNode) cluster.node(1)).groups.find(0).view().chosenUpTo());
+      TestCluster.await(() ->
+          slow.view().chosenUpTo()
+              == ((PaxosNode) cluster.node(1)).groups.find(0).view().chosenUpTo());
       assertTrue(slow.applier().queue().unappliedBytes() > PROPOSALS * PAYLOAD / 2);
       assertTrue(
           slow.applier().queue().heldBytes() < 2 * BOUND + (1 << 20),
@@ -149,12 +148,11 @@ final class SlowMachineTest {
               .changeMembership(0, version, List.of(new MembershipChange.Remove(2)))
               .get(30, TimeUnit.SECONDS);
       assertEquals(Status.OK, removal.status(), removal.detail());
-      TestCluster.await(
-          () ->
-              slow.view()
-                  .master()
-                  .filter(now -> now.version() > removal.membershipVersion().orElseThrow())
-                  .isPresent());
+      TestCluster.await(() ->
+          slow.view()
+              .master()
+              .filter(now -> now.version() > removal.membershipVersion().orElseThrow())
+              .isPresent());
       cluster.machine(3).release();
       TestCluster.await(() -> listener.heard.contains("membership 2"));
     }

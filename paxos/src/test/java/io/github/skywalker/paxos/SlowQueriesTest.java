@@ -68,11 +68,10 @@ final class SlowQueriesTest {
     HookedWorld world = cluster.worlds.get(place);
     Queue<Runnable> tasks = new ArrayDeque<>();
     world.diverts = (loop, task) -> loop.contains("apply") && tasks.add(task);
-    inQuery.add(
-        () -> {
-          world.diverts = (loop, task) -> false;
-          meanwhile.run();
-        });
+    inQuery.add(() -> {
+      world.diverts = (loop, task) -> false;
+      meanwhile.run();
+    });
     var unused = cluster.node(place).query(groups.get(group), new byte[1], ReadConsistency.LOCAL);
     while (!inQuery.isEmpty() || !tasks.isEmpty()) {
       Wait.seconds(5).until(() -> !tasks.isEmpty());

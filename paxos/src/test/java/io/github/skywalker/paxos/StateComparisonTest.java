@@ -163,11 +163,10 @@ final class StateComparisonTest {
 
       assertTrue(
           lines.stream()
-              .anyMatch(
-                  line ->
-                      line.startsWith("ERROR The state of machine 1002 differs")
-                          && line.contains("group 0 after instance ")
-                          && line.contains("nodes [3] differ from them")),
+              .anyMatch(line ->
+                  line.startsWith("ERROR The state of machine 1002 differs")
+                      && line.contains("group 0 after instance ")
+                      && line.contains("nodes [3] differ from them")),
           lines::toString);
       await(
           () -> LocalReplica.of(cluster.node(3), 0).report().state() == GroupReport.State.DISPUTED);

@@ -69,11 +69,10 @@ final class StaticOverloadTest {
         group ->
             GroupOptions.builder(group.build().id())
                 .membership(cluster.founding())
-                .machine(
-                    execution -> {
-                      VirtualBed.work(ofSeconds(1).dividedBy(CAPACITY));
-                      return null;
-                    });
+                .machine(execution -> {
+                  VirtualBed.work(ofSeconds(1).dividedBy(CAPACITY));
+                  return null;
+                });
     cluster.startFounders();
     VirtualBed.pass(ofSeconds(2));
     return cluster;

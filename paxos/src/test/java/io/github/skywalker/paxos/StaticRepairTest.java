@@ -42,10 +42,9 @@ final class StaticRepairTest {
       assertEquals(Status.CONFLICT, cluster.node(3).control().resolveDispute(0, 1).join().status());
       assertEquals(Status.OK, cluster.node(3).control().resolveDispute(0, 3).join().status());
       Wait.seconds(30)
-          .until(
-              () ->
-                  LocalReplica.of(cluster.node(1), 0).report().needsRestart()
-                      && LocalReplica.of(cluster.node(2), 0).report().needsRestart());
+          .until(() ->
+              LocalReplica.of(cluster.node(1), 0).report().needsRestart()
+                  && LocalReplica.of(cluster.node(2), 0).report().needsRestart());
 
       for (int id = 1; id <= 2; id++) {
         GroupReport report = LocalReplica.of(cluster.node(id), 0).report();

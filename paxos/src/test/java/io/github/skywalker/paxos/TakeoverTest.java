@@ -186,11 +186,10 @@ final class TakeoverTest {
 
     @Override
     public BoundAddress bind(RunLoop itsLoop, NodeOptions options) {
-      return new SimulatedAddress(
-          (dataId, boot, admission, receiver) -> {
-            receivers.put(self.nodeId(), receiver);
-            return new DelayedNetwork(self.nodeId());
-          });
+      return new SimulatedAddress((dataId, boot, admission, receiver) -> {
+        receivers.put(self.nodeId(), receiver);
+        return new DelayedNetwork(self.nodeId());
+      });
     }
 
     @Override

@@ -71,13 +71,12 @@ final class TimeResetTest {
       await(() -> executesNewRequests(node));
       setClocks(cluster, 0);
       assertEquals(List.of(), node.health().warnings());
-      await(
-          () ->
-              node.control()
-                  .resetTime(0)
-                  .join()
-                  .detail()
-                  .equals("the time follows the clocks already"));
+      await(() ->
+          node.control()
+              .resetTime(0)
+              .join()
+              .detail()
+              .equals("the time follows the clocks already"));
     }
   }
 

@@ -152,11 +152,10 @@ final class TlsChangeTest {
       // All nodes have the same files, so all connections end within one period.
       AUTHORITY.issue(directory.resolve("nodes"), OF_NODE, from, end);
       Await.seconds(30)
-          .until(
-              () ->
-                  cluster.runningNodes().stream()
-                      .allMatch(
-                          node -> node.statistics().certificateExpiry().equals(Optional.of(end))));
+          .until(() ->
+              cluster.runningNodes().stream()
+                  .allMatch(
+                      node -> node.statistics().certificateExpiry().equals(Optional.of(end))));
       load.awaitProgress();
     }
   }

@@ -115,18 +115,17 @@ final class TwoSitesTest {
           client
               .group("group-" + number % groups)
               .propose(ByteBuffer.allocate(VALUE_BYTES).putInt(number).array())
-              .thenAccept(
-                  result -> {
-                    longestNanos.accumulateAndGet(System.nanoTime() - began, Math::max);
-                    if (result.status() == Status.OK) {
-                      synchronized (ofGroup) {
-                        ofGroup.set(number);
-                      }
-                    } else {
-                      failures.add(result.toString());
-                    }
-                    places.release();
-                  });
+              .thenAccept(result -> {
+                longestNanos.accumulateAndGet(System.nanoTime() - began, Math::max);
+                if (result.status() == Status.OK) {
+                  synchronized (ofGroup) {
+                    ofGroup.set(number);
+                  }
+                } else {
+                  failures.add(result.toString());
+                }
+                places.release();
+              });
     }
     places.acquire(IN_FLIGHT);
     places.release(IN_FLIGHT);

@@ -200,11 +200,10 @@ final class UnreadableStateTest {
       }
       case EXECUTE, CAPTURE_DIGEST, DIGEST ->
           Wait.seconds(30)
-              .until(
-                  () -> {
-                    count();
-                    return fault == null;
-                  });
+              .until(() -> {
+                count();
+                return fault == null;
+              });
       case CAPTURE, WRITE -> {
         var unused = victim().control().local().checkpoint(group);
       }

@@ -83,11 +83,10 @@ final class WaitingQueriesTest {
     for (int round = 0; round < 2; round++) { // The first round waits for the ids of the shards.
       askFromOneArray(client.shards("s").of("key")::query);
     }
-    askFromOneArray(
-        question ->
-            VirtualBed.current()
-                .awaitable(
-                    cluster.node(2).shards("s").queryAll(question).thenApply(all -> all.get(1))));
+    askFromOneArray(question ->
+        VirtualBed.current()
+            .awaitable(
+                cluster.node(2).shards("s").queryAll(question).thenApply(all -> all.get(1))));
   }
 
   @Test

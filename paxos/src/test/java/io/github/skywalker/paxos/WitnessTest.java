@@ -186,10 +186,9 @@ final class WitnessTest {
             () -> change(new MembershipChange.Add(cluster.member(WITNESS))),
             result -> result.status() == Status.OK);
     Wait.seconds(30)
-        .until(
-            () ->
-                cluster.node(WITNESS).groups().contains(0)
-                    && report(WITNESS).membership().contains(WITNESS));
+        .until(() ->
+            cluster.node(WITNESS).groups().contains(0)
+                && report(WITNESS).membership().contains(WITNESS));
     try (Stream<Path> files = Files.walk(cluster.dataDirectory(WITNESS).resolve("groups"))) {
       long bytes = files.filter(Files::isRegularFile).mapToLong(f -> f.toFile().length()).sum();
       assertTrue(bytes > 0 && bytes < 10_000, "bytes in checkpoints: " + bytes);

@@ -174,23 +174,21 @@ public class LogSpeed {
     logFirst = !logFirst;
     long[] nanos = new long[2];
     CountDownLatch done = new CountDownLatch(1);
-    loop.execute(
-        () -> {
-          if (!logFirst) {
-            nanos[1] = writeFile();
-          }
-          long start = System.nanoTime();
-          writer.append(
-              batch,
-              whenSynced(
-                  () -> {
-                    nanos[0] = System.nanoTime() - start;
-                    if (logFirst) {
-                      nanos[1] = writeFile();
-                    }
-                    done.countDown();
-                  }));
-        });
+    loop.execute(() -> {
+      if (!logFirst) {
+        nanos[1] = writeFile();
+      }
+      long start = System.nanoTime();
+      writer.append(
+          batch,
+          whenSynced(() -> {
+            nanos[0] = System.nanoTime() - start;
+            if (logFirst) {
+              nanos[1] = writeFile();
+            }
+            done.countDown();
+          }));
+    });
     done.await();
     medians.add(nanos[0], nanos[1]);
   }

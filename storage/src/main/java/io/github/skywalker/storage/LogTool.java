@@ -196,10 +196,8 @@ public final class LogTool {
     out.println("log            " + (meta.hasLog() ? "created" : "not created yet"));
     out.println("longest lease  " + meta.longestLeaseNanos() / 1_000_000 + " ms");
     meta.peers()
-        .forEach(
-            (peer, known) ->
-                out.println(
-                    "peer " + peer + ", data id " + HexFormat.of().formatHex(known.dataId())));
+        .forEach((peer, known) ->
+            out.println("peer " + peer + ", data id " + HexFormat.of().formatHex(known.dataId())));
     return INTACT;
   }
 

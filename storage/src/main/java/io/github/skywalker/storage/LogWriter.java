@@ -203,20 +203,18 @@ public final class LogWriter {
    * appends fail. Thread: any.
    */
   public void noteLoss(long lastBatch) {
-    loop.execute(
-        () -> {
-          lossUpTo = Math.max(lossUpTo, lastBatch);
-          writeUnlessBusy();
-        });
+    loop.execute(() -> {
+      lossUpTo = Math.max(lossUpTo, lastBatch);
+      writeUnlessBusy();
+    });
   }
 
   /** Lets all waiting and all later appends fail, because of a cause outside. Thread: any. */
   public void stop(IOException why) {
-    loop.execute(
-        () -> {
-          stopReason = why;
-          writeUnlessBusy();
-        });
+    loop.execute(() -> {
+      stopReason = why;
+      writeUnlessBusy();
+    });
   }
 
   /**
@@ -230,11 +228,10 @@ public final class LogWriter {
       done.accept(null);
       return;
     }
-    loop.execute(
-        () -> {
-          whenClosed = done;
-          writeUnlessBusy();
-        });
+    loop.execute(() -> {
+      whenClosed = done;
+      writeUnlessBusy();
+    });
   }
 
   private void writeUnlessBusy() {

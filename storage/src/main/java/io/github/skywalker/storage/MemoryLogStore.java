@@ -36,12 +36,11 @@ public final class MemoryLogStore implements LogStore {
   @Override
   public synchronized SortedSet<Integer> groups() {
     SortedSet<Integer> present = new TreeSet<>();
-    groups.forEach(
-        (group, records) -> {
-          if (!records.isEmpty()) {
-            present.add(group);
-          }
-        });
+    groups.forEach((group, records) -> {
+      if (!records.isEmpty()) {
+        present.add(group);
+      }
+    });
     return present;
   }
 

@@ -157,13 +157,12 @@ class JournalCrashTest {
 
     private void cutThePowerAfter(int calls) {
       callsLeft = calls;
-      fixture.disk.setFaults(
-          (operation, file) -> {
-            if (callsLeft == Integer.MAX_VALUE || operation == CrashDisk.Operation.READ) {
-              return null;
-            }
-            return callsLeft-- <= 0 ? new IOException("the power is cut") : null;
-          });
+      fixture.disk.setFaults((operation, file) -> {
+        if (callsLeft == Integer.MAX_VALUE || operation == CrashDisk.Operation.READ) {
+          return null;
+        }
+        return callsLeft-- <= 0 ? new IOException("the power is cut") : null;
+      });
     }
 
     private void crash() throws IOException {

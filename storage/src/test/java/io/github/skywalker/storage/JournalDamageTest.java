@@ -628,17 +628,16 @@ class JournalDamageTest {
     Path file = files.get(1);
     int at = fixture.batches(file).get(2).recordsAt() + 4;
     int[] reads = new int[1];
-    fixture.disk.setFaults(
-        (operation, path) -> {
-          if (operation == CrashDisk.Operation.READ && path.equals(file) && ++reads[0] == 3) {
-            try {
-              fixture.flip(file, at);
-            } catch (IOException e) {
-              return e;
-            }
-          }
-          return null;
-        });
+    fixture.disk.setFaults((operation, path) -> {
+      if (operation == CrashDisk.Operation.READ && path.equals(file) && ++reads[0] == 3) {
+        try {
+          fixture.flip(file, at);
+        } catch (IOException e) {
+          return e;
+        }
+      }
+      return null;
+    });
     DamagedException e = assertThrows(DamagedException.class, fixture::open);
     assertTrue(e.getMessage().contains("changed while it was read"), e.getMessage());
   }
@@ -713,9 +712,8 @@ class JournalDamageTest {
       Journal journal = mine.open();
       write(journal, value(1, 1, "a"));
       write(journal, value(2, 1, "b"));
-      mine.disk.setFaults(
-          (operation, path) ->
-              operation == CrashDisk.Operation.FORCE ? new IOException("broken") : null);
+      mine.disk.setFaults((operation, path) ->
+          operation == CrashDisk.Operation.FORCE ? new IOException("broken") : null);
       assertThrows(IOException.class, () -> write(journal, value(3, 1, "c".repeat(2000))));
       mine.disk.setFaults((operation, path) -> null);
       mine.disk.kill();

@@ -127,13 +127,12 @@ class JournalTest {
     journal.close();
     Path sealed = fixture.segments().get(0);
     List<Path> reads = new ArrayList<>();
-    fixture.disk.setFaults(
-        (operation, file) -> {
-          if (operation == CrashDisk.Operation.READ && file.equals(sealed)) {
-            reads.add(file);
-          }
-          return null;
-        });
+    fixture.disk.setFaults((operation, file) -> {
+      if (operation == CrashDisk.Operation.READ && file.equals(sealed)) {
+        reads.add(file);
+      }
+      return null;
+    });
 
     journal = fixture.open();
 
@@ -154,13 +153,12 @@ class JournalTest {
     fixture.disk.kill();
     fixture.background.drop();
     Map<Path, Integer> reads = new TreeMap<>();
-    fixture.disk.setFaults(
-        (operation, file) -> {
-          if (operation == CrashDisk.Operation.READ && file.toString().endsWith(".segment")) {
-            reads.merge(file, 1, Integer::sum);
-          }
-          return null;
-        });
+    fixture.disk.setFaults((operation, file) -> {
+      if (operation == CrashDisk.Operation.READ && file.toString().endsWith(".segment")) {
+        reads.merge(file, 1, Integer::sum);
+      }
+      return null;
+    });
     journal = fixture.open();
     assertEquals(1_001, journal.last(0));
     assertTrue(reads.size() > 10, reads.toString());
@@ -513,10 +511,9 @@ class JournalTest {
   void filesAreCreatedInTheBackgroundAgainAfterAnException() throws IOException {
     Journal journal = fixture.open();
     write(journal, value(0, 1, "x".repeat(2500))); // More than half of a segment.
-    fixture.disk.setFaults(
-        (operation, file) -> {
-          throw new IllegalStateException("bad disk");
-        });
+    fixture.disk.setFaults((operation, file) -> {
+      throw new IllegalStateException("bad disk");
+    });
     assertThrows(IllegalStateException.class, fixture.background::runAll);
     fixture.disk.setFaults((operation, file) -> null);
     write(journal, value(0, 2, "x".repeat(2500)));
@@ -847,11 +844,8 @@ class JournalTest {
   void afterAFailedSyncNoOtherSyncHappens() throws IOException {
     Journal journal = fixture.open();
     AtomicBoolean broken = new AtomicBoolean();
-    fixture.disk.setFaults(
-        (operation, file) ->
-            operation == CrashDisk.Operation.FORCE && broken.get()
-                ? new IOException("broken")
-                : null);
+    fixture.disk.setFaults((operation, file) ->
+        operation == CrashDisk.Operation.FORCE && broken.get() ? new IOException("broken") : null);
     journal.append(List.of(value(0, 1, "a")));
     broken.set(true);
     assertThrows(IOException.class, journal::sync);
@@ -870,9 +864,8 @@ class JournalTest {
       JournalFixture each = new JournalFixture(seed);
       Journal journal = each.open();
       journal.append(List.of(value(0, 1, "x".repeat(1500))));
-      each.disk.setFaults(
-          (operation, file) ->
-              operation == CrashDisk.Operation.FORCE ? new IOException("broken") : null);
+      each.disk.setFaults((operation, file) ->
+          operation == CrashDisk.Operation.FORCE ? new IOException("broken") : null);
       assertThrows(IOException.class, journal::sync);
       each.disk.setFaults((operation, file) -> null);
       each.disk.kill();
@@ -898,14 +891,13 @@ class JournalTest {
       journal.append(List.of(value(0, 3, "x".repeat(1500))));
       each.disk.kill();
       each.background.drop();
-      each.disk.setFaults(
-          (operation, file) -> {
-            if (operation != CrashDisk.Operation.WRITE) {
-              return null;
-            }
-            each.background.runAll();
-            return new IOException("broken");
-          });
+      each.disk.setFaults((operation, file) -> {
+        if (operation != CrashDisk.Operation.WRITE) {
+          return null;
+        }
+        each.background.runAll();
+        return new IOException("broken");
+      });
       assertThrows(IOException.class, each::open);
       each.disk.setFaults((operation, file) -> null);
       Journal again = each.crashAndOpen();
@@ -939,24 +931,23 @@ class JournalTest {
     AtomicReference<Throwable> wrong = new AtomicReference<>();
     long[] reads = new long[1];
     Thread reader =
-        new Thread(
-            () -> {
-              try {
-                while (!done.get()) {
-                  assertEquals("state", text(journal.state(1)));
-                  assertEquals("\7one", text(journal.read(1, 1)));
-                  long instance = Math.max(1, journal.last(0) - 5);
-                  LogRecord value = journal.read(0, instance);
-                  if (value != null) {
-                    assertEquals(instance, value.instance());
-                    assertEquals("\7v" + instance, text(value));
-                  }
-                  reads[0]++;
-                }
-              } catch (Throwable e) {
-                wrong.set(e);
+        new Thread(() -> {
+          try {
+            while (!done.get()) {
+              assertEquals("state", text(journal.state(1)));
+              assertEquals("\7one", text(journal.read(1, 1)));
+              long instance = Math.max(1, journal.last(0) - 5);
+              LogRecord value = journal.read(0, instance);
+              if (value != null) {
+                assertEquals(instance, value.instance());
+                assertEquals("\7v" + instance, text(value));
               }
-            });
+              reads[0]++;
+            }
+          } catch (Throwable e) {
+            wrong.set(e);
+          }
+        });
     reader.start();
     for (int i = 1; i <= 20_000 && wrong.get() == null; i++) {
       write(journal, value(0, i, "v" + i), clean(0, Math.max(0, i - 10)));

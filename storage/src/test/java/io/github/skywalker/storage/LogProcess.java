@@ -89,15 +89,14 @@ public final class LogProcess {
   /** Ends this process when the process that has started it ends, which closes the input. */
   private static void endWithParent() {
     Thread watch =
-        new Thread(
-            () -> {
-              try {
-                while (System.in.read() >= 0) {}
-              } catch (IOException gone) {
-                // Reading fails too when the other process has ended.
-              }
-              Runtime.getRuntime().halt(1);
-            });
+        new Thread(() -> {
+          try {
+            while (System.in.read() >= 0) {}
+          } catch (IOException gone) {
+            // Reading fails too when the other process has ended.
+          }
+          Runtime.getRuntime().halt(1);
+        });
     watch.setDaemon(true);
     watch.start();
   }

@@ -73,13 +73,12 @@ class LogWriterCrashTest {
         check(start());
         powerCut = random.nextBoolean();
         callsLeft = 20 + random.nextInt(200);
-        fixture.disk.setFaults(
-            (operation, file) ->
-                operation != CrashDisk.Operation.READ
-                        && file.toString().endsWith(SegmentFile.SUFFIX)
-                        && callsLeft-- <= 0
-                    ? new IOException("broken")
-                    : null);
+        fixture.disk.setFaults((operation, file) ->
+            operation != CrashDisk.Operation.READ
+                    && file.toString().endsWith(SegmentFile.SUFFIX)
+                    && callsLeft-- <= 0
+                ? new IOException("broken")
+                : null);
         for (int step = 0; step < 400 && (callsLeft > 0 || !powerCut); step++) {
           step();
         }

@@ -117,16 +117,14 @@ class LogWriterTest {
     LogWriter writer = writer(1 << 20);
     writer.append(
         records(1),
-        whenSynced(
-            () -> {
-              throw new IllegalStateException("bad caller");
-            }));
+        whenSynced(() -> {
+          throw new IllegalStateException("bad caller");
+        }));
     writer.append(
         records(2),
-        whenSynced(
-            () -> {
-              throw new LinkageError("bad class");
-            }));
+        whenSynced(() -> {
+          throw new LinkageError("bad class");
+        }));
     writer.append(records(3), completion("c"));
     loop.runAll();
     writer.append(records(4), completion("d"));
@@ -221,24 +219,23 @@ class LogWriterTest {
     for (int group = 0; group < 4; group++) {
       int mine = group;
       appenders.add(
-          new Thread(
-              () -> {
-                for (int i = 1; i <= each; i++) {
-                  int instance = i;
-                  writer.append(
-                      List.of(value(mine, i)),
-                      new LogWriter.Completion() {
-                        @Override
-                        public void synced() {
-                          assertEquals(instance, memory.last(mine) >= instance ? instance : -1);
-                          completed.countDown();
-                        }
+          new Thread(() -> {
+            for (int i = 1; i <= each; i++) {
+              int instance = i;
+              writer.append(
+                  List.of(value(mine, i)),
+                  new LogWriter.Completion() {
+                    @Override
+                    public void synced() {
+                      assertEquals(instance, memory.last(mine) >= instance ? instance : -1);
+                      completed.countDown();
+                    }
 
-                        @Override
-                        public void failed(IOException why) {}
-                      });
-                }
-              }));
+                    @Override
+                    public void failed(IOException why) {}
+                  });
+            }
+          }));
     }
     appenders.forEach(Thread::start);
     assertTrue(completed.await(20, TimeUnit.SECONDS));

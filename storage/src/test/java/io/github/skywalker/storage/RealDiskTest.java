@@ -275,11 +275,10 @@ class RealDiskTest {
     Path file = Files.writeString(directory.resolve("file"), "old");
     Path next = Files.writeString(directory.resolve("next"), "new");
     FutureTask<Boolean> renamed =
-        new FutureTask<>(
-            () -> {
-              disk.rename(next, file);
-              return true;
-            });
+        new FutureTask<>(() -> {
+          disk.rename(next, file);
+          return true;
+        });
     Thread renaming = new Thread(renamed);
     try (Disk.DiskFile reader = disk.open(file)) {
       renaming.start();

@@ -40,9 +40,8 @@ public final class CallbackFuture<T extends @Nullable Object> extends Completabl
     }
     CompletableFuture<T> future = completedBy(callbacks);
     var unusedResult =
-        source.handle(
-            (value, failure) ->
-                failure == null ? future.complete(value) : future.completeExceptionally(failure));
+        source.handle((value, failure) ->
+            failure == null ? future.complete(value) : future.completeExceptionally(failure));
     var unusedCancel =
         future.handle((value, failure) -> future.isCancelled() && source.cancel(false));
     return future;

@@ -13,15 +13,14 @@ public final class CheckedTasks {
   public static <T extends @Nullable Object> CompletableFuture<T> call(
       Executor loop, Callable<T> task) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          try {
-            result.complete(task.call());
-          } catch (Exception | Error failed) {
-            MemoryAlarm.check(failed);
-            result.completeExceptionally(failed);
-          }
-        });
+    loop.execute(() -> {
+      try {
+        result.complete(task.call());
+      } catch (Exception | Error failed) {
+        MemoryAlarm.check(failed);
+        result.completeExceptionally(failed);
+      }
+    });
     return result;
   }
 }

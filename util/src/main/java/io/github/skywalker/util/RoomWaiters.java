@@ -55,11 +55,10 @@ public final class RoomWaiters {
 
   /** Called when the group has left the line. */
   void takeTurn() {
-    callbacks.execute(
-        () -> {
-          offer(true);
-          line.advance();
-        });
+    callbacks.execute(() -> {
+      offer(true);
+      line.advance();
+    });
   }
 
   /** Completes the present waiters in turn, while their actions leave room. */

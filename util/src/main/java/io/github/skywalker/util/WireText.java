@@ -25,9 +25,8 @@ public final class WireText {
         ? text
         : MARKED
             .matcher(text)
-            .replaceAll(
-                found ->
-                    Matcher.quoteReplacement(
-                        ExceptionText.quote(found.group(1).replace(BRACKET, "]"))));
+            .replaceAll(found ->
+                Matcher.quoteReplacement(
+                    ExceptionText.quote(found.group(1).replace(BRACKET, "]"))));
   }
 }

@@ -61,28 +61,26 @@ class CrewTest {
     for (int i = 0; i < LOOPS; i++) {
       int caller = i;
       Thread thread =
-          new Thread(
-              () -> {
-                for (int n = 0; n < tasks; n++) {
-                  for (int j = 0; j < LOOPS; j++) {
-                    int loop = j;
-                    int number = n;
-                    loops
-                        .get(loop)
-                        .execute(
-                            () -> {
-                              if (!inside[loop].compareAndSet(false, true)
-                                  || seen[loop][caller] != number
-                                  || !loops.get(loop).inLoop()) {
-                                faults.incrementAndGet();
-                              }
-                              seen[loop][caller] = number + 1;
-                              inside[loop].set(false);
-                              done.countDown();
-                            });
-                  }
-                }
-              });
+          new Thread(() -> {
+            for (int n = 0; n < tasks; n++) {
+              for (int j = 0; j < LOOPS; j++) {
+                int loop = j;
+                int number = n;
+                loops
+                    .get(loop)
+                    .execute(() -> {
+                      if (!inside[loop].compareAndSet(false, true)
+                          || seen[loop][caller] != number
+                          || !loops.get(loop).inLoop()) {
+                        faults.incrementAndGet();
+                      }
+                      seen[loop][caller] = number + 1;
+                      inside[loop].set(false);
+                      done.countDown();
+                    });
+              }
+            }
+          });
       callers.add(thread);
       thread.start();
     }
@@ -108,14 +106,13 @@ class CrewTest {
   private void step(int at, int left, CountDownLatch done) {
     loops
         .get(at % LOOPS)
-        .execute(
-            () -> {
-              if (left == 0) {
-                done.countDown();
-              } else {
-                step(at + 1 + left % 2, left - 1, done);
-              }
-            });
+        .execute(() -> {
+          if (left == 0) {
+            done.countDown();
+          } else {
+            step(at + 1 + left % 2, left - 1, done);
+          }
+        });
   }
 
   /** Like the previous test, but the caller wakes the loop in a separate call. */
@@ -132,14 +129,13 @@ class CrewTest {
 
   private void gather(int at, int left, CountDownLatch done) {
     TaskLoop loop = loops.get(at % LOOPS);
-    loop.gather(
-        () -> {
-          if (left == 0) {
-            done.countDown();
-          } else {
-            gather(at + 1 + left % 2, left - 1, done);
-          }
-        });
+    loop.gather(() -> {
+      if (left == 0) {
+        done.countDown();
+      } else {
+        gather(at + 1 + left % 2, left - 1, done);
+      }
+    });
     loop.wake();
   }
 
@@ -147,13 +143,12 @@ class CrewTest {
   void aTaskOfAnotherLoopDoesNotWaitForTheTaskThatAddsIt() {
     for (int i = 0; i < 100; i++) {
       CountDownLatch done = new CountDownLatch(1);
-      first.execute(
-          () -> {
-            CountDownLatch handedOver = new CountDownLatch(1);
-            last.execute(handedOver::countDown);
-            await(handedOver);
-            done.countDown();
-          });
+      first.execute(() -> {
+        CountDownLatch handedOver = new CountDownLatch(1);
+        last.execute(handedOver::countDown);
+        await(handedOver);
+        done.countDown();
+      });
       await(done);
     }
   }
@@ -199,10 +194,9 @@ class CrewTest {
   @Test
   void aLoopContinuesAfterATaskHasFailed() {
     CountDownLatch done = new CountDownLatch(1);
-    first.execute(
-        () -> {
-          throw new IllegalStateException("thrown by the test");
-        });
+    first.execute(() -> {
+      throw new IllegalStateException("thrown by the test");
+    });
     first.execute(done::countDown);
     await(done);
   }
@@ -212,12 +206,11 @@ class CrewTest {
     AtomicInteger interrupted = new AtomicInteger();
     CountDownLatch done = new CountDownLatch(100);
     for (int i = 0; i < 100; i++) {
-      first.execute(
-          () -> {
-            interrupted.addAndGet(Thread.currentThread().isInterrupted() ? 1 : 0);
-            Thread.currentThread().interrupt();
-            done.countDown();
-          });
+      first.execute(() -> {
+        interrupted.addAndGet(Thread.currentThread().isInterrupted() ? 1 : 0);
+        Thread.currentThread().interrupt();
+        done.countDown();
+      });
     }
     await(done);
     assertEquals(0, interrupted.get());
@@ -242,12 +235,11 @@ class CrewTest {
   @Test
   void aLoopCanBeClosedByItsOwnTasksAndByThoseOfOtherLoops() {
     CountDownLatch done = new CountDownLatch(1);
-    first.execute(
-        () -> {
-          first.close();
-          last.close();
-          done.countDown();
-        });
+    first.execute(() -> {
+      first.close();
+      last.close();
+      done.countDown();
+    });
     await(done);
     second.execute(second::close);
   }
@@ -257,11 +249,10 @@ class CrewTest {
     CompletableFuture<Thread> inside = new CompletableFuture<>();
     CountDownLatch released = new CountDownLatch(1);
     CountDownLatch next = new CountDownLatch(1);
-    first.execute(
-        () -> {
-          inside.complete(Thread.currentThread());
-          await(released);
-        });
+    first.execute(() -> {
+      inside.complete(Thread.currentThread());
+      await(released);
+    });
     Thread replaced = inside.get(30, SECONDS);
     first.execute(next::countDown);
     first.replaceThread();
@@ -278,11 +269,10 @@ class CrewTest {
   void closingWaitsForALimitedTime() {
     CountDownLatch inside = new CountDownLatch(1);
     CountDownLatch released = new CountDownLatch(1);
-    first.execute(
-        () -> {
-          inside.countDown();
-          await(released);
-        });
+    first.execute(() -> {
+      inside.countDown();
+      await(released);
+    });
     await(inside);
     assertFalse(first.close(1));
     assertTrue(second.close(SECONDS.toNanos(30)));

@@ -15,12 +15,11 @@ public final class Relay implements Closeable {
 
   private final ServerSocket listener = new ServerSocket();
   private final ExecutorService threads =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(task, "relay");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "relay");
+        thread.setDaemon(true);
+        return thread;
+      });
   private boolean isBlocked;
 
   /** Connections that were opened in an earlier generation are silent. */
@@ -28,17 +27,16 @@ public final class Relay implements Closeable {
 
   public Relay(InetSocketAddress from, InetSocketAddress to) throws IOException {
     listener.bind(from);
-    threads.execute(
-        () -> {
-          try {
-            while (true) {
-              Socket accepted = listener.accept();
-              threads.execute(() -> connect(accepted, to));
-            }
-          } catch (IOException closed) {
-            threads.shutdown();
-          }
-        });
+    threads.execute(() -> {
+      try {
+        while (true) {
+          Socket accepted = listener.accept();
+          threads.execute(() -> connect(accepted, to));
+        }
+      } catch (IOException closed) {
+        threads.shutdown();
+      }
+    });
   }
 
   private void connect(Socket accepted, InetSocketAddress to) {

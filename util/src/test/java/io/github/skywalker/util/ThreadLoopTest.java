@@ -102,12 +102,11 @@ final class ThreadLoopTest {
   @Test
   void aFirstTimerOvertakesTheOtherDueOnes() throws Exception {
     CompletableFuture<String> first = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          long now = Clock.SYSTEM.nanos();
-          loop.at(now - 2, () -> first.complete("usual"));
-          loop.atFirst(now - 1, () -> first.complete("first"));
-        });
+    loop.execute(() -> {
+      long now = Clock.SYSTEM.nanos();
+      loop.at(now - 2, () -> first.complete("usual"));
+      loop.atFirst(now - 1, () -> first.complete("first"));
+    });
     assertEquals("first", first.get(30, TimeUnit.SECONDS));
   }
 }

@@ -58,13 +58,12 @@ public final class Candidacy implements AutoCloseable {
   public void close() {
     isClosed = true;
     endTerm();
-    session.environment.execute(
-        () -> {
-          endTerm(); // It may have been granted just now.
-          if (term != null) {
-            session.claims.withdraw(term);
-          }
-        });
+    session.environment.execute(() -> {
+      endTerm(); // It may have been granted just now.
+      if (term != null) {
+        session.claims.withdraw(term);
+      }
+    });
   }
 
   /** Thread: the loop. */
@@ -94,13 +93,12 @@ public final class Candidacy implements AutoCloseable {
         return;
       }
       leadership = hold;
-      session.environment.callBack(
-          () -> {
-            if (!hold.lead(task) && hold.isHeld()) {
-              hasFailed = true;
-              hold.lose();
-            }
-          });
+      session.environment.callBack(() -> {
+        if (!hold.lead(task) && hold.isHeld()) {
+          hasFailed = true;
+          hold.lose();
+        }
+      });
     }
 
     @Override

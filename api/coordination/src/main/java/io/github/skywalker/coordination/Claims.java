@@ -201,11 +201,10 @@ final class Claims {
     Bytes command = new Bytes().tag(Protocol.RELEASE).number(owner.lease()).number(id);
     CompletableFuture<Void> result = link.propose(command).thenAccept(output -> {});
     var unused =
-        result.exceptionally(
-            failure -> {
-              link.environment().execute(renewSoon);
-              return null;
-            });
+        result.exceptionally(failure -> {
+          link.environment().execute(renewSoon);
+          return null;
+        });
     return result;
   }
 
@@ -237,14 +236,13 @@ final class Claims {
 
   /** Repeats the lost commands, and takes the missed grants. See {@link #loseUnconfirmed}. */
   void reconcile(Map<Long, Long> inGroup, long mark) {
-    inGroup.forEach(
-        (id, token) -> {
-          if (!sent.containsKey(id)) {
-            var unused = release(id);
-          } else if (token != 0) {
-            granted(id, token);
-          }
-        });
+    inGroup.forEach((id, token) -> {
+      if (!sent.containsKey(id)) {
+        var unused = release(id);
+      } else if (token != 0) {
+        granted(id, token);
+      }
+    });
     for (Claim claim : List.copyOf(sent.values())) {
       if (claim.hold == null && claim.id <= mark && !inGroup.containsKey(claim.id)) {
         send(claim);

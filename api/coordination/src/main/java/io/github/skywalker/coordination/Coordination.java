@@ -262,10 +262,9 @@ public final class Coordination implements AutoCloseable {
     long nanos = Math.min(TimeUnit.NANOSECONDS.convert(grace), Long.MAX_VALUE / 4);
     Thread caller = Thread.currentThread();
     CompletableFuture<Void> result = session.link.group().newFuture();
-    session.environment.execute(
-        () ->
-            session.suspend(
-                nanos, () -> !session.claims.isInUse(caller) && isIdle.getAsBoolean(), result));
+    session.environment.execute(() ->
+        session.suspend(
+            nanos, () -> !session.claims.isInUse(caller) && isIdle.getAsBoolean(), result));
     return result;
   }
 

@@ -331,11 +331,10 @@ final class CoordinationMachine implements QueryMachine, StreamCheckpoint {
   @Override
   public Optional<StateDigest> stateDigest() {
     StreamWriter state = captureStream();
-    return Optional.of(
-        () -> {
-          ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-          state.writeTo(new DataOutputStream(bytes));
-          return bytes.toByteArray();
-        });
+    return Optional.of(() -> {
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+      state.writeTo(new DataOutputStream(bytes));
+      return bytes.toByteArray();
+    });
   }
 }

@@ -54,31 +54,27 @@ record GroupLink(GroupHandle group, Environment environment) {
   /** Passes the outcome of a call to the loop. */
   <T> void then(CompletableFuture<T> call, Consumer<T> success, Consumer<Throwable> failure) {
     var unused =
-        call.whenComplete(
-            (result, problem) ->
-                environment.execute(
-                    () -> {
-                      if (problem == null) {
-                        success.accept(result);
-                      } else {
-                        failure.accept(causeOf(problem));
-                      }
-                    }));
+        call.whenComplete((result, problem) ->
+            environment.execute(() -> {
+              if (problem == null) {
+                success.accept(result);
+              } else {
+                failure.accept(causeOf(problem));
+              }
+            }));
   }
 
   /** Passes the outcome of a call to a future of the application, whose dependents may block. */
   <T> void deliver(CompletableFuture<T> call, CompletableFuture<T> result) {
     var unused =
-        call.whenComplete(
-            (value, problem) ->
-                environment.callBack(
-                    () -> {
-                      if (problem == null) {
-                        result.complete(value);
-                      } else {
-                        result.completeExceptionally(causeOf(problem));
-                      }
-                    }));
+        call.whenComplete((value, problem) ->
+            environment.callBack(() -> {
+              if (problem == null) {
+                result.complete(value);
+              } else {
+                result.completeExceptionally(causeOf(problem));
+              }
+            }));
   }
 
   static Throwable causeOf(Throwable problem) {

@@ -31,19 +31,18 @@ final class LockWait<T> {
 
   /** Thread: any. */
   CompletableFuture<T> begin(long timeoutNanos, Supplier<Exception> timeout) {
-    session.environment.execute(
-        () -> {
-          Environment.Timer timer =
-              session.environment.schedule(timeoutNanos, () -> fail(timeout.get()));
-          session.link.then(
-              result,
-              value -> timer.cancel(),
-              failure -> {
-                timer.cancel();
-                withdraw();
-              });
-          claim();
-        });
+    session.environment.execute(() -> {
+      Environment.Timer timer =
+          session.environment.schedule(timeoutNanos, () -> fail(timeout.get()));
+      session.link.then(
+          result,
+          value -> timer.cancel(),
+          failure -> {
+            timer.cancel();
+            withdraw();
+          });
+      claim();
+    });
     return result;
   }
 
@@ -73,14 +72,13 @@ final class LockWait<T> {
 
     @Override
     void granted(Hold hold) {
-      session.environment.callBack(
-          () -> {
-            if (!hold.isHeld()) {
-              session.environment.execute(LockWait.this::claim);
-            } else if (!result.complete(onGrant.apply(hold))) {
-              hold.close();
-            }
-          });
+      session.environment.callBack(() -> {
+        if (!hold.isHeld()) {
+          session.environment.execute(LockWait.this::claim);
+        } else if (!result.complete(onGrant.apply(hold))) {
+          hold.close();
+        }
+      });
     }
 
     @Override

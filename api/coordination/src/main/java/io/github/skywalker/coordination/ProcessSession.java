@@ -244,14 +244,13 @@ final class ProcessSession {
         () ->
             link.deliver(
                 phase == Phase.OPEN || phase == Phase.CLOSING ? call.get() : refusal(), result);
-    environment.execute(
-        () -> {
-          if (phase == Phase.STARTING) {
-            waitingCalls.put(task, environment.schedule(START_NANOS, () -> giveUp(task)));
-          } else {
-            task.run();
-          }
-        });
+    environment.execute(() -> {
+      if (phase == Phase.STARTING) {
+        waitingCalls.put(task, environment.schedule(START_NANOS, () -> giveUp(task)));
+      } else {
+        task.run();
+      }
+    });
     return result;
   }
 

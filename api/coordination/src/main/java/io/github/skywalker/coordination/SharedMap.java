@@ -141,11 +141,10 @@ public final class SharedMap {
     return session
         .link
         .query(Watch.pageQuestion(prefix, from))
-        .thenCompose(
-            page ->
-                Watch.readPage(page, (key, row) -> entryOf(key, row).ifPresent(found::add))
-                    .map(next -> listFrom(prefix, next, found))
-                    .orElseGet(() -> CompletableFuture.completedFuture(List.copyOf(found))));
+        .thenCompose(page ->
+            Watch.readPage(page, (key, row) -> entryOf(key, row).ifPresent(found::add))
+                .map(next -> listFrom(prefix, next, found))
+                .orElseGet(() -> CompletableFuture.completedFuture(List.copyOf(found))));
   }
 
   /**

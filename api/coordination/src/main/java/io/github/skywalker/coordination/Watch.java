@@ -57,13 +57,12 @@ public final class Watch implements AutoCloseable {
   public void close() {
     isClosed = true;
     session.environment.callBack(() -> started.complete(null));
-    session.environment.execute(
-        () -> {
-          session.watches.remove(this);
-          if (subscription != null) {
-            subscription.close();
-          }
-        });
+    session.environment.execute(() -> {
+      session.watches.remove(this);
+      if (subscription != null) {
+        subscription.close();
+      }
+    });
   }
 
   /** Thread: the loop. */

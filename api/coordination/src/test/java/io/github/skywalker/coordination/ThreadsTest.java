@@ -198,15 +198,14 @@ class ThreadsTest {
         Coordination onNode = Coordination.open(cluster.node(1).group("jobs"), "node")) {
       for (Coordination each : List.of(onClient, onClient, onNode, onNode)) {
         FutureTask<Void> worker =
-            new FutureTask<>(
-                () -> {
-                  for (int i = 0; i < 50; i++) {
-                    try (Hold hold = each.lock("counter", MINUTE)) {
-                      tokens.add(hold.token());
-                    }
-                  }
-                  return null;
-                });
+            new FutureTask<>(() -> {
+              for (int i = 0; i < 50; i++) {
+                try (Hold hold = each.lock("counter", MINUTE)) {
+                  tokens.add(hold.token());
+                }
+              }
+              return null;
+            });
         workers.add(worker);
         new Thread(worker).start();
       }

@@ -187,15 +187,14 @@ public final class CompactionPlan<D> {
         isTooMuch(demands.values().stream().mapToLong(Demand::obsoleteBytes).sum(), share);
     Map<D, Obsolete> before = obsolete;
     obsolete = new LinkedHashMap<>();
-    demands.forEach(
-        (database, demand) -> {
-          Obsolete last = before.get(database);
-          int checks =
-              areAwaited && last != null && last.bytes == demand.obsoleteBytes()
-                  ? Math.min(CHECKS_FOR_RELEASE, last.checks + 1)
-                  : 0;
-          obsolete.put(database, new Obsolete(demand.obsoleteBytes(), checks));
-        });
+    demands.forEach((database, demand) -> {
+      Obsolete last = before.get(database);
+      int checks =
+          areAwaited && last != null && last.bytes == demand.obsoleteBytes()
+              ? Math.min(CHECKS_FOR_RELEASE, last.checks + 1)
+              : 0;
+      obsolete.put(database, new Obsolete(demand.obsoleteBytes(), checks));
+    });
     return obsolete.values().stream().filter(Obsolete::isAwaited).mapToLong(Obsolete::bytes).sum();
   }
 

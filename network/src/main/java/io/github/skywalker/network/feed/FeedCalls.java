@@ -50,13 +50,12 @@ public interface FeedCalls {
             ANY_NODE,
             FeedCall.newBuilder()
                 .setList(FeedCall.Listing.newBuilder().setType(type).setFrom(from)))
-        .thenCompose(
-            page -> {
-              all.addAllGroups(page.getGroupsList())
-                  .setAdditions(Math.min(all.getAdditions(), page.getAdditions()));
-              return page.getGroupsCount() == 0
-                  ? CompletableFuture.completedFuture(all.build())
-                  : list(type, page.getGroups(page.getGroupsCount() - 1).getId() + 1, all);
-            });
+        .thenCompose(page -> {
+          all.addAllGroups(page.getGroupsList())
+              .setAdditions(Math.min(all.getAdditions(), page.getAdditions()));
+          return page.getGroupsCount() == 0
+              ? CompletableFuture.completedFuture(all.build())
+              : list(type, page.getGroups(page.getGroupsCount() - 1).getId() + 1, all);
+        });
   }
 }

@@ -61,9 +61,8 @@ public final class FeedCodec {
             .setBytes(status.bytes());
     status
         .consumers()
-        .forEach(
-            (name, position) ->
-                answer.addConsumersBuilder().setName(name).setPosition(write(position)));
+        .forEach((name, position) ->
+            answer.addConsumersBuilder().setName(name).setPosition(write(position)));
     status
         .unanswered()
         .forEach((name, count) -> answer.addUnansweredBuilder().setTarget(name).setMessages(count));

@@ -134,21 +134,19 @@ final class FeedReader {
       BiConsumer<Reason, String> refused,
       Runnable mayWorkLater) {
     var unused =
-        call.whenComplete(
-            (answer, failure) ->
-                onLoop(
-                    () -> {
-                      if (failure == null) {
-                        then.accept(answer);
-                        return;
-                      }
-                      ControlResult why = ControlResult.ofFailure(failure);
-                      switch (why.status()) {
-                        case INVALID_NODE -> refused.accept(Reason.NO_GROUP, why.detail());
-                        case CONFLICT, TOO_LARGE -> refused.accept(Reason.REFUSED, why.detail());
-                        default -> mayWorkLater.run();
-                      }
-                    }));
+        call.whenComplete((answer, failure) ->
+            onLoop(() -> {
+              if (failure == null) {
+                then.accept(answer);
+                return;
+              }
+              ControlResult why = ControlResult.ofFailure(failure);
+              switch (why.status()) {
+                case INVALID_NODE -> refused.accept(Reason.NO_GROUP, why.detail());
+                case CONFLICT, TOO_LARGE -> refused.accept(Reason.REFUSED, why.detail());
+                default -> mayWorkLater.run();
+              }
+            }));
   }
 
   /** Thread: any. */

@@ -218,11 +218,10 @@ final class GroupCursor {
       if (pages != null) {
         pages.cancel();
       }
-      queue.add(
-          () -> {
-            Optional<FeedPosition> next = queue.listener.onError(error);
-            reader.onLoop(() -> resume(next, error));
-          });
+      queue.add(() -> {
+        Optional<FeedPosition> next = queue.listener.onError(error);
+        reader.onLoop(() -> resume(next, error));
+      });
     }
   }
 

@@ -94,17 +94,16 @@ record NamedConsumer(FeedReader reader, String name) {
         ConsumerChange.Told.newBuilder().setType(reader.selection.type());
     Set<String> present = new TreeSet<>();
     listing.getGroupsList().forEach(group -> present.add(group.getName()));
-    reader.queue.add(
-        () -> {
-          try {
-            if (isFirst) {
-              reader.queue.listener.onUnknownDeletions(present);
-            }
-            reader.onLoop(() -> note(told, then));
-          } catch (FeedException end) {
-            reader.onLoop(() -> note(told, () -> reader.fail(end)));
-          }
-        });
+    reader.queue.add(() -> {
+      try {
+        if (isFirst) {
+          reader.queue.listener.onUnknownDeletions(present);
+        }
+        reader.onLoop(() -> note(told, then));
+      } catch (FeedException end) {
+        reader.onLoop(() -> note(told, () -> reader.fail(end)));
+      }
+    });
   }
 
   private void note(ConsumerChange.Told.Builder told, Runnable then) {

@@ -96,11 +96,10 @@ final class PageLoader {
     int present = step;
     String name = cursor.name();
     byte[] key = from.toByteArray();
-    reader.queue.add(
-        () -> {
-          ByteString question = ByteString.copyFrom(mirror.question(name, key));
-          reader.onLoop(() -> query(question, present));
-        });
+    reader.queue.add(() -> {
+      ByteString question = ByteString.copyFrom(mirror.question(name, key));
+      reader.onLoop(() -> query(question, present));
+    });
   }
 
   private void query(ByteString question, int present) {
@@ -151,17 +150,16 @@ final class PageLoader {
   private void checkProgress(EventPosition before) {
     reader.later(
         patienceNanos,
-        ifCurrent(
-            () -> {
-              if (waiting != null
-                  && cursor.watch.getAfter().equals(before)
-                  && !reader.isPaused(cursor)) {
-                patienceNanos = Math.min(MAX_PATIENCE_NANOS, 2 * patienceNanos);
-                askAfter(0);
-              } else if (waiting != null) {
-                checkProgress(cursor.watch.getAfter());
-              }
-            }));
+        ifCurrent(() -> {
+          if (waiting != null
+              && cursor.watch.getAfter().equals(before)
+              && !reader.isPaused(cursor)) {
+            patienceNanos = Math.min(MAX_PATIENCE_NANOS, 2 * patienceNanos);
+            askAfter(0);
+          } else if (waiting != null) {
+            checkProgress(cursor.watch.getAfter());
+          }
+        }));
   }
 
   /** Passes on the events that precede the waiting page, and concern loaded rows. */
@@ -201,15 +199,14 @@ final class PageLoader {
     String name = cursor.name();
     boolean clears = isFirstPage;
     isFirstPage = false;
-    reader.queue.add(
-        () -> {
-          if (clears) {
-            mirror.clear(name);
-          }
-          Optional<ByteString> next =
-              mirror.load(name, page.getValue().toByteArray()).map(ByteString::copyFrom);
-          reader.onLoop(() -> loaded(next, present));
-        });
+    reader.queue.add(() -> {
+      if (clears) {
+        mirror.clear(name);
+      }
+      Optional<ByteString> next =
+          mirror.load(name, page.getValue().toByteArray()).map(ByteString::copyFrom);
+      reader.onLoop(() -> loaded(next, present));
+    });
   }
 
   private void loaded(Optional<ByteString> next, int present) {

@@ -86,11 +86,10 @@ public final class RoutedFeeds implements Feeds {
   public CompletableFuture<List<Listed>> groups() {
     return calls
         .list("")
-        .thenApply(
-            all ->
-                all.getGroupsList().stream()
-                    .map(group -> new Listed(group.getId(), group.getName(), group.getType()))
-                    .toList());
+        .thenApply(all ->
+            all.getGroupsList().stream()
+                .map(group -> new Listed(group.getId(), group.getName(), group.getType()))
+                .toList());
   }
 
   void start(Selection selection, SubscriberQueue queue, CompletableFuture<Void> started) {

@@ -37,9 +37,8 @@ final class RoutedGroupFeed extends SelectedFeed implements GroupFeed {
             .setQuestion(ByteString.copyFrom(question))
             .setConsistency(consistency.name());
     return call(FeedCall.newBuilder().setQuery(query))
-        .thenApply(
-            answer ->
-                new Answer(answer.getValue().toByteArray(), FeedCodec.read(answer.getNewest())));
+        .thenApply(answer ->
+            new Answer(answer.getValue().toByteArray(), FeedCodec.read(answer.getNewest())));
   }
 
   @Override
@@ -54,14 +53,13 @@ final class RoutedGroupFeed extends SelectedFeed implements GroupFeed {
             .setName(checkConsumer(consumer))
             .setPosition(FeedCodec.write(position));
     return call(FeedCall.newBuilder().setCommit(next))
-        .thenCompose(
-            done ->
-                done.getNeedsCatalog()
-                    ? feeds
-                        .calls
-                        .changeConsumer(change(consumer).setAttach(done.getGroup().getId()))
-                        .exceptionally(nextCommitTriesAgain -> done)
-                    : CompletableFuture.completedFuture(done))
+        .thenCompose(done ->
+            done.getNeedsCatalog()
+                ? feeds
+                    .calls
+                    .changeConsumer(change(consumer).setAttach(done.getGroup().getId()))
+                    .exceptionally(nextCommitTriesAgain -> done)
+                : CompletableFuture.completedFuture(done))
         .thenAccept(answer -> {});
   }
 
@@ -69,14 +67,13 @@ final class RoutedGroupFeed extends SelectedFeed implements GroupFeed {
   public CompletableFuture<Void> removeConsumer(String consumer) {
     FeedCall remove = FeedCall.newBuilder().setRemove(checkConsumer(consumer)).build();
     return call(remove.toBuilder().setCheck(FeedCall.Check.HISTORY))
-        .thenCompose(
-            first ->
-                first.getNeedsCatalog()
-                    ? feeds
-                        .calls
-                        .changeConsumer(change(consumer).setDetach(first.getGroup().getId()))
-                        .thenCompose(detached -> call(remove.toBuilder()))
-                    : CompletableFuture.completedFuture(first))
+        .thenCompose(first ->
+            first.getNeedsCatalog()
+                ? feeds
+                    .calls
+                    .changeConsumer(change(consumer).setDetach(first.getGroup().getId()))
+                    .thenCompose(detached -> call(remove.toBuilder()))
+                : CompletableFuture.completedFuture(first))
         .thenAccept(answer -> {});
   }
 

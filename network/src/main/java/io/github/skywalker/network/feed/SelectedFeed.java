@@ -87,16 +87,15 @@ class SelectedFeed implements Feed {
     SubscriberQueue queue =
         new SubscriberQueue(requireNonNull(subscriber, "subscriber")::onNext, executor);
     var unused =
-        queue.ended.whenComplete(
-            (nothing, failure) -> {
-              try {
-                if (failure != null) {
-                  subscriber.onError(failure);
-                }
-              } catch (RuntimeException fault) {
-                log.error("The method onError of a subscriber has failed.", printable(fault));
-              }
-            });
+        queue.ended.whenComplete((nothing, failure) -> {
+          try {
+            if (failure != null) {
+              subscriber.onError(failure);
+            }
+          } catch (RuntimeException fault) {
+            log.error("The method onError of a subscriber has failed.", printable(fault));
+          }
+        });
     queue.begin(() -> subscriber.onSubscribe(queue));
     feeds.start(selection, queue, new CompletableFuture<>());
   }
@@ -107,26 +106,24 @@ class SelectedFeed implements Feed {
     CompletableFuture<Void> started = new CompletableFuture<>();
     AtomicBoolean isEndObserved = new AtomicBoolean();
     var unused =
-        queue.ended.whenComplete(
-            (nothing, failure) -> {
-              if (failure instanceof FeedException end) {
-                // A program that handles the end may be waiting for the creation of the group.
-                boolean isExpected =
-                    end.reason() == FeedException.Reason.NO_GROUP && isEndObserved.get();
-                if (end.reason() != FeedException.Reason.CLOSED && !isExpected) {
-                  log.warn("{}", end.getMessage());
-                }
-              } else if (failure != null) {
-                log.error(
-                    "A subscription has ended, because its listener has failed.",
-                    printable(failure));
-              }
-              started.completeExceptionally(
-                  failure != null
-                      ? failure
-                      : new FeedException(
-                          FeedException.Reason.CLOSED, "", "The subscription was closed"));
-            });
+        queue.ended.whenComplete((nothing, failure) -> {
+          if (failure instanceof FeedException end) {
+            // A program that handles the end may be waiting for the creation of the group.
+            boolean isExpected =
+                end.reason() == FeedException.Reason.NO_GROUP && isEndObserved.get();
+            if (end.reason() != FeedException.Reason.CLOSED && !isExpected) {
+              log.warn("{}", end.getMessage());
+            }
+          } else if (failure != null) {
+            log.error(
+                "A subscription has ended, because its listener has failed.", printable(failure));
+          }
+          started.completeExceptionally(
+              failure != null
+                  ? failure
+                  : new FeedException(
+                      FeedException.Reason.CLOSED, "", "The subscription was closed"));
+        });
     queue.request(Long.MAX_VALUE);
     feeds.start(selection, queue, started);
     return new Handle(queue, started, queue.ended.copy(), isEndObserved);

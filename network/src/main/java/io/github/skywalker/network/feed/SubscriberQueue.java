@@ -153,12 +153,11 @@ final class SubscriberQueue implements Flow.Subscription {
       isRunning = true;
     }
     try {
-      executor.execute(
-          () -> {
-            for (Call next = take(); next != null; next = take()) {
-              make(next);
-            }
-          });
+      executor.execute(() -> {
+        for (Call next = take(); next != null; next = take()) {
+          make(next);
+        }
+      });
     } catch (RejectedExecutionException refused) {
       abort(refused);
       ended.completeExceptionally(refused);

@@ -66,13 +66,12 @@ public final class SubscriberThreads implements Executor {
   private void addWorker() {
     workers++;
     progressAt = clock.nanos();
-    threads.execute(
-        () -> {
-          for (Task next = take(); next != null; next = take()) {
-            next.work.run();
-            boolean unused = Thread.interrupted(); // It must not disturb the next subscriber.
-          }
-        });
+    threads.execute(() -> {
+      for (Task next = take(); next != null; next = take()) {
+        next.work.run();
+        boolean unused = Thread.interrupted(); // It must not disturb the next subscriber.
+      }
+    });
   }
 
   private synchronized @Nullable Task take() {

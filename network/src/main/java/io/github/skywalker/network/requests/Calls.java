@@ -107,11 +107,10 @@ public final class Calls {
     }
     if (timer != null) {
       timer.cancel();
-      callbacks.execute(
-          () -> {
-            release(call);
-            step.run();
-          });
+      callbacks.execute(() -> {
+        release(call);
+        step.run();
+      });
     }
   }
 

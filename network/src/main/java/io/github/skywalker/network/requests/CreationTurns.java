@@ -68,16 +68,13 @@ public final class CreationTurns {
     var unused =
         CompletableFuture.completedFuture(turn.send)
             .thenCompose(Supplier::get)
-            .whenComplete(
-                (id, failure) -> {
-                  List<Turn> abandoned = end(isSilence(failure), answersBefore);
-                  sendWaiting();
-                  var ignored =
-                      failure == null
-                          ? turn.id.complete(id)
-                          : turn.id.completeExceptionally(failure);
-                  abandoned.forEach(CreationTurns::abandon);
-                });
+            .whenComplete((id, failure) -> {
+              List<Turn> abandoned = end(isSilence(failure), answersBefore);
+              sendWaiting();
+              var ignored =
+                  failure == null ? turn.id.complete(id) : turn.id.completeExceptionally(failure);
+              abandoned.forEach(CreationTurns::abandon);
+            });
   }
 
   private synchronized long answers() {

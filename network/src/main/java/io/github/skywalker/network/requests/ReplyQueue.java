@@ -145,15 +145,13 @@ public final class ReplyQueue {
     }
     requireNonNull(reply.output())
         .reader()
-        .execute(
-            () -> {
-              GroupReply whole = reply.read();
-              loop.execute(
-                  () -> {
-                    outlet.send(List.of(whole), reply.outputBytes());
-                    finish(reply);
-                  });
-            });
+        .execute(() -> {
+          GroupReply whole = reply.read();
+          loop.execute(() -> {
+            outlet.send(List.of(whole), reply.outputBytes());
+            finish(reply);
+          });
+        });
   }
 
   private void finish(OutgoingReply reply) {

@@ -269,16 +269,15 @@ public final class RequestRouter<T> {
   private CompletableFuture<Integer> send(CreateGroup create, Duration timeout) {
     GroupKey catalog = GroupKey.of(Catalog.GROUP);
     return ask(catalog, GroupRequest.Kind.CREATE_GROUP, 0, create.toByteArray(), timeout)
-        .thenApply(
-            answer -> {
-              int id = ByteBuffer.wrap(answer).getInt();
-              List<String> names =
-                  Shard.ofGroup(create.getName())
-                      .map(Shard::allGroups)
-                      .orElse(List.of(create.getName()));
-              betweenRequests(() -> names.forEach(name -> leaveFormerGroup(GroupKey.of(name), id)));
-              return id;
-            });
+        .thenApply(answer -> {
+          int id = ByteBuffer.wrap(answer).getInt();
+          List<String> names =
+              Shard.ofGroup(create.getName())
+                  .map(Shard::allGroups)
+                  .orElse(List.of(create.getName()));
+          betweenRequests(() -> names.forEach(name -> leaveFormerGroup(GroupKey.of(name), id)));
+          return id;
+        });
   }
 
   /** Lets the next proposal go to the new group of a name, and not end at the deleted one. */

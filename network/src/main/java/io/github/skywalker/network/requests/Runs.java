@@ -59,12 +59,8 @@ public final class Runs {
     }
     GroupRequest.Builder single = run.toBuilder().setKind(GroupRequest.Kind.PROPOSE).clearValues();
     return IntStream.range(0, run.getValuesCount())
-        .mapToObj(
-            index ->
-                single
-                    .setSequence(run.getSequence() + index)
-                    .setValue(run.getValues(index))
-                    .build())
+        .mapToObj(index ->
+            single.setSequence(run.getSequence() + index).setValue(run.getValues(index)).build())
         .toList();
   }
 

@@ -97,16 +97,9 @@ public record SessionRequest(
       return List.of(this);
     }
     return IntStream.range(0, count())
-        .mapToObj(
-            i ->
-                new SessionRequest(
-                    group,
-                    attempt,
-                    session,
-                    sequence + i,
-                    answeredUpTo,
-                    how,
-                    List.of(values.get(i))))
+        .mapToObj(i ->
+            new SessionRequest(
+                group, attempt, session, sequence + i, answeredUpTo, how, List.of(values.get(i))))
         .toList();
   }
 

@@ -117,14 +117,13 @@ final class KeyHandle extends RoutedHandle {
     return pass(
         sender
             .countShards(shards.name(), own, timeout)
-            .thenCompose(
-                count ->
-                    askIn(
-                        among(count),
-                        machine,
-                        own,
-                        consistency,
-                        Duration.ofNanos(deadline - clock.nanos()))));
+            .thenCompose(count ->
+                askIn(
+                    among(count),
+                    machine,
+                    own,
+                    consistency,
+                    Duration.ofNanos(deadline - clock.nanos()))));
   }
 
   private CompletableFuture<byte[]> askIn(
@@ -142,16 +141,15 @@ final class KeyHandle extends RoutedHandle {
   private <T extends @Nullable Object> CompletableFuture<T> pass(CompletableFuture<T> from) {
     CompletableFuture<T> to = newFuture();
     var unused =
-        from.whenComplete(
-            (value, failure) -> {
-              if (failure == null) {
-                to.complete(value);
-              } else {
-                noteEnd(ControlResult.ofFailure(failure).status());
-                to.completeExceptionally(
-                    failure instanceof CompletionException ? failure.getCause() : failure);
-              }
-            });
+        from.whenComplete((value, failure) -> {
+          if (failure == null) {
+            to.complete(value);
+          } else {
+            noteEnd(ControlResult.ofFailure(failure).status());
+            to.completeExceptionally(
+                failure instanceof CompletionException ? failure.getCause() : failure);
+          }
+        });
     return to;
   }
 

@@ -59,13 +59,12 @@ record RoutedShards(Handles handles, String name) implements Shards {
     byte[] own = requireNonNull(question, "question").clone(); // The caller may use it again.
     requireNonNull(consistency, "consistency");
     return all()
-        .thenCompose(
-            shards -> {
-              List<CompletableFuture<byte[]>> answers =
-                  shards.stream().map(shard -> shard.query(own, consistency)).toList();
-              return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                  .thenApply(all -> answers.stream().map(CompletableFuture::join).toList());
-            });
+        .thenCompose(shards -> {
+          List<CompletableFuture<byte[]>> answers =
+              shards.stream().map(shard -> shard.query(own, consistency)).toList();
+          return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+              .thenApply(all -> answers.stream().map(CompletableFuture::join).toList());
+        });
   }
 
   @Override

@@ -23,12 +23,11 @@ class SubscriberQueueTest {
     queue.add(
         "a",
         LongStream.of(1, 2, 3)
-            .mapToObj(
-                number ->
-                    StoredEvent.newBuilder()
-                        .setNumber(number)
-                        .setValue(ByteString.copyFrom(new byte[bytes]))
-                        .build())
+            .mapToObj(number ->
+                StoredEvent.newBuilder()
+                    .setNumber(number)
+                    .setValue(ByteString.copyFrom(new byte[bytes]))
+                    .build())
             .toList(),
         EventPosition.getDefaultInstance());
   }

@@ -94,15 +94,14 @@ final class RequestRouterTest {
   }
 
   private List<CompletableFuture<byte[]>> ask(int count, byte[] question) {
-    return Stream.generate(
-            () ->
-                router.query(
-                    GROUP,
-                    OptionalInt.empty(),
-                    question,
-                    ReadConsistency.LINEARIZABLE,
-                    TIMEOUT,
-                    () -> {}))
+    return Stream.generate(() ->
+            router.query(
+                GROUP,
+                OptionalInt.empty(),
+                question,
+                ReadConsistency.LINEARIZABLE,
+                TIMEOUT,
+                () -> {}))
         .limit(count)
         .toList();
   }

@@ -22,11 +22,10 @@ record Actuator(Class<?> indicatorType, Class<?> healthType) {
             "org.springframework.boot.actuate.health.")
         .filter(prefix -> ClassUtils.isPresent(prefix + "HealthIndicator", loader))
         .findFirst()
-        .map(
-            prefix ->
-                new Actuator(
-                    ClassUtils.resolveClassName(prefix + "HealthIndicator", loader),
-                    ClassUtils.resolveClassName(prefix + "Health", loader)));
+        .map(prefix ->
+            new Actuator(
+                ClassUtils.resolveClassName(prefix + "HealthIndicator", loader),
+                ClassUtils.resolveClassName(prefix + "Health", loader)));
   }
 
   /** Returns a {@code HealthIndicator}. */

@@ -55,18 +55,17 @@ final class GroupCreator implements AutoCloseable {
         groups
             .group(name)
             .create(type, replicas)
-            .whenComplete(
-                (id, failure) -> {
-                  if (failure != null) {
-                    failed(name, failure.getCause() != null ? failure.getCause() : failure);
-                    AFTER_PAUSE.execute(() -> create(name, type));
-                    return;
-                  }
-                  missing.remove(name);
-                  if (missing.isEmpty()) {
-                    created.complete(null);
-                  }
-                });
+            .whenComplete((id, failure) -> {
+              if (failure != null) {
+                failed(name, failure.getCause() != null ? failure.getCause() : failure);
+                AFTER_PAUSE.execute(() -> create(name, type));
+                return;
+              }
+              missing.remove(name);
+              if (missing.isEmpty()) {
+                created.complete(null);
+              }
+            });
   }
 
   private void failed(String name, Throwable failure) {

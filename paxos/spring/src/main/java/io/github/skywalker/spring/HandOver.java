@@ -117,16 +117,14 @@ final class HandOver implements SmartLifecycle, ApplicationListener<ContextClose
         grace.minusNanos(System.nanoTime() - since),
         () -> isIdle.getAsBoolean() && jobLocks.closeIfUnused(closer));
     existing(Coordination.class)
-        .forEach(
-            (name, coordination) -> {
-              coordination.close();
-              // An executor may wait longer for its jobs when it is destroyed. The node must
-              // outlast that.
-              executors
-                  .keySet()
-                  .forEach(
-                      executor -> context.getBeanFactory().registerDependentBean(name, executor));
-            });
+        .forEach((name, coordination) -> {
+          coordination.close();
+          // An executor may wait longer for its jobs when it is destroyed. The node must
+          // outlast that.
+          executors
+              .keySet()
+              .forEach(executor -> context.getBeanFactory().registerDependentBean(name, executor));
+        });
   }
 
   private void suspend(Duration time, BooleanSupplier isIdle) {

@@ -48,12 +48,10 @@ final class HealthBeans implements BeanDefinitionRegistryPostProcessor {
   private RootBeanDefinition define(
       Actuator actuator, Supplier<Supplier<HealthReport>> createCheck) {
     RootBeanDefinition definition = new RootBeanDefinition(actuator.indicatorType());
-    definition.setInstanceSupplier(
-        () -> {
-          Supplier<HealthReport> check = createCheck.get();
-          return actuator.indicator(
-              showsDetailsToAll() ? () -> check.get().withoutDetails() : check);
-        });
+    definition.setInstanceSupplier(() -> {
+      Supplier<HealthReport> check = createCheck.get();
+      return actuator.indicator(showsDetailsToAll() ? () -> check.get().withoutDetails() : check);
+    });
     // AOT processing cannot write code for a supplier. This class defines the bean at each start.
     definition.setAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE, true);
     return definition;
@@ -69,10 +67,9 @@ final class HealthBeans implements BeanDefinitionRegistryPostProcessor {
         .orElseGet(Map::of)
         .entrySet()
         .stream()
-        .anyMatch(
-            each ->
-                each.getKey().matches("(?i)(.*\\.)?show[-_.]?details")
-                    && each.getValue().strip().equalsIgnoreCase("always"));
+        .anyMatch(each ->
+            each.getKey().matches("(?i)(.*\\.)?show[-_.]?details")
+                && each.getValue().strip().equalsIgnoreCase("always"));
   }
 
   private Supplier<HealthReport> readinessOfNode() {

@@ -165,16 +165,15 @@ final class MapLockProvider implements ExtensibleLockProvider, AutoCloseable {
     /** Changes the end of the entry, and returns whether this attempt still had it. */
     private CompletableFuture<Boolean> keepUntil(Instant end) {
       return map.get(key)
-          .thenCompose(
-              entry -> {
-                if (entry.isEmpty() || !entry.get().value().equals(owner)) {
-                  return CompletableFuture.completedFuture(false);
-                }
-                Duration left = timeUntil(end);
-                return left.compareTo(SHORTEST_EXPIRY) < 0
-                    ? map.compareAndDelete(key, entry.get().version())
-                    : map.compareAndSet(key, entry.get().version(), owner, Expiry.after(left));
-              });
+          .thenCompose(entry -> {
+            if (entry.isEmpty() || !entry.get().value().equals(owner)) {
+              return CompletableFuture.completedFuture(false);
+            }
+            Duration left = timeUntil(end);
+            return left.compareTo(SHORTEST_EXPIRY) < 0
+                ? map.compareAndDelete(key, entry.get().version())
+                : map.compareAndSet(key, entry.get().version(), owner, Expiry.after(left));
+          });
     }
 
     /** Frees an entry that may exist although the job has not run. */
@@ -191,17 +190,15 @@ final class MapLockProvider implements ExtensibleLockProvider, AutoCloseable {
       var unused =
           map.compareAndDelete(key, NO_VERSION)
               .thenCompose(isDeleted -> keepUntil(end))
-              .whenComplete(
-                  (wasHeld, failure) -> {
-                    boolean mayExist =
-                        !timeUntil(lockConfiguration.getLockAtMostUntil()).isNegative();
-                    if (failure == null || !isSilence(failure)) {
-                      outage = null;
-                    }
-                    if (failure != null && (mayExist || outage != null) && !isClosed) {
-                      AFTER_PAUSE.execute(() -> freeInBackground(end));
-                    }
-                  });
+              .whenComplete((wasHeld, failure) -> {
+                boolean mayExist = !timeUntil(lockConfiguration.getLockAtMostUntil()).isNegative();
+                if (failure == null || !isSilence(failure)) {
+                  outage = null;
+                }
+                if (failure != null && (mayExist || outage != null) && !isClosed) {
+                  AFTER_PAUSE.execute(() -> freeInBackground(end));
+                }
+              });
     }
   }
 }

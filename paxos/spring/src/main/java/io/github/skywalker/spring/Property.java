@@ -26,14 +26,13 @@ final class Property {
 
   private static Stream<String> namesIn(Class<?> properties) {
     return Stream.of(properties.getRecordComponents())
-        .flatMap(
-            component -> {
-              String name = component.getName().replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT);
-              Class<?> type = component.getType();
-              return type.isRecord()
-                  ? namesIn(type).map(inner -> name + "." + inner)
-                  : Stream.of(type == Map.class ? name + ".NAME" : name);
-            });
+        .flatMap(component -> {
+          String name = component.getName().replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT);
+          Class<?> type = component.getType();
+          return type.isRecord()
+              ? namesIn(type).map(inner -> name + "." + inner)
+              : Stream.of(type == Map.class ? name + ".NAME" : name);
+        });
   }
 
   /** Returns the result of a call that checks a value. */

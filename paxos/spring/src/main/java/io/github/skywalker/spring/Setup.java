@@ -179,21 +179,19 @@ record Setup(SkywalkerProperties properties) {
     groups.put(coordinationGroup(), Coordination.TYPE);
     properties
         .groups()
-        .forEach(
-            (group, type) -> {
-              String name = "groups." + group;
-              Property.set(name, type, unused -> Catalog.checkName("the name of a group", group));
-              if (!types.containsKey(type)) {
-                throw Property.invalid(
-                    name,
-                    type,
-                    "No GroupType bean has this name. The types are "
-                        + new TreeSet<>(types.keySet()));
-              }
-              if (groups.put(group, type) != null) {
-                throw Property.invalid(name, type, "skywalker.coordination.group has this name.");
-              }
-            });
+        .forEach((group, type) -> {
+          String name = "groups." + group;
+          Property.set(name, type, unused -> Catalog.checkName("the name of a group", group));
+          if (!types.containsKey(type)) {
+            throw Property.invalid(
+                name,
+                type,
+                "No GroupType bean has this name. The types are " + new TreeSet<>(types.keySet()));
+          }
+          if (groups.put(group, type) != null) {
+            throw Property.invalid(name, type, "skywalker.coordination.group has this name.");
+          }
+        });
     return groups;
   }
 

@@ -130,11 +130,10 @@ public final class ClusterBackup {
                 ControlResult.ofFailure(failure).status() == Status.HALTED
                     ? CompletableFuture.completedFuture(true)
                     : CompletableFuture.failedFuture(failure))
-        .thenCompose(
-            hasState ->
-                hasState
-                    ? node.control().local().checkpoint(group)
-                    : CompletableFuture.completedFuture(0L));
+        .thenCompose(hasState ->
+            hasState
+                ? node.control().local().checkpoint(group)
+                : CompletableFuture.completedFuture(0L));
   }
 
   /**
@@ -221,10 +220,8 @@ public final class ClusterBackup {
       copier.announce(all, groups.size());
       source.otherGroups().stream()
           .filter(isStatic::test)
-          .forEach(
-              group ->
-                  omitted.put(
-                      group, "group " + group + " is static, and open only on other nodes"));
+          .forEach(group ->
+              omitted.put(group, "group " + group + " is static, and open only on other nodes"));
       BackupManifest manifest =
           new BackupManifest(
               HexFormat.of().formatHex(id),

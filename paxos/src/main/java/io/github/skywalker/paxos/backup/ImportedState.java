@@ -245,13 +245,12 @@ final class ImportedState {
     }
     FirstState chosen =
         chosen()
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "No majority of the founders of "
-                            + name()
-                            + " has agreed to the state. Repeat the call."
-                            + refusals()));
+            .orElseThrow(() ->
+                new IOException(
+                    "No majority of the founders of "
+                        + name()
+                        + " has agreed to the state. Repeat the call."
+                        + refusals()));
     requireOwn(chosen);
     state = chosen;
   }

@@ -278,9 +278,8 @@ public final class ManagedRestore {
         random
             + reader.manifest().id()
             + hosts.stream()
-                .map(
-                    host ->
-                        host.address() + "=" + host.zone() + (host.isWitness() ? " witness" : ""))
+                .map(host ->
+                    host.address() + "=" + host.zone() + (host.isWitness() ? " witness" : ""))
                 .toList();
     String clusterId =
         random + CatalogImages.clusterId(input.getBytes(UTF_8)).substring(RANDOM_DIGITS);

@@ -57,11 +57,8 @@ public final class Announcer {
     senders = new ArrayList<>();
     Map<Integer, List<Announcement>> byPeer = new TreeMap<>();
     for (Holder sender : due) {
-      sender.release(
-          (announcement, peer) ->
-              byPeer
-                  .computeIfAbsent(NodeIds.boxed(peer), none -> new ArrayList<>())
-                  .add(announcement));
+      sender.release((announcement, peer) ->
+          byPeer.computeIfAbsent(NodeIds.boxed(peer), none -> new ArrayList<>()).add(announcement));
     }
     byPeer.forEach(this::send);
   }

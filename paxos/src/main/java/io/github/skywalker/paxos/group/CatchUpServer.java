@@ -169,10 +169,9 @@ public final class CatchUpServer {
     if (streams.size() > sweepAt) {
       streams
           .entrySet()
-          .removeIf(
-              each ->
-                  !reading.containsKey(each.getValue())
-                      && each.getValue().isSettled(flow.bulk(each.getKey().node)));
+          .removeIf(each ->
+              !reading.containsKey(each.getValue())
+                  && each.getValue().isSettled(flow.bulk(each.getKey().node)));
       sweepAt = Math.max(KEPT_STREAMS, 2 * streams.size());
     }
     ValueStream stream = streams.computeIfAbsent(to, none -> new ValueStream());

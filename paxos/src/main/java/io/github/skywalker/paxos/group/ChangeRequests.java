@@ -145,14 +145,13 @@ final class ChangeRequests implements ReconfigurableGroup {
       Consumer<ProposeCallback> request, long until) {
     CompletableFuture<ProposeResult> answer = new CompletableFuture<>();
     request.accept(answer::complete);
-    return answer.thenCompose(
-        result -> {
-          long next = clock.nanos() + options.retryPeriod().toNanos();
-          if (result.status() != Status.NOT_CAUGHT_UP || next - until > 0) {
-            return CompletableFuture.completedFuture(result);
-          }
-          return pauseUntil(next).thenCompose(nothing -> requestUntil(request, until));
-        });
+    return answer.thenCompose(result -> {
+      long next = clock.nanos() + options.retryPeriod().toNanos();
+      if (result.status() != Status.NOT_CAUGHT_UP || next - until > 0) {
+        return CompletableFuture.completedFuture(result);
+      }
+      return pauseUntil(next).thenCompose(nothing -> requestUntil(request, until));
+    });
   }
 
   /** Requests a change once. The caller has checked the states that remain. Thread: any. */
@@ -170,30 +169,24 @@ final class ChangeRequests implements ReconfigurableGroup {
     long deadline = clock.nanos() + options.proposeTimeout().toNanos();
     context
         .loop()
-        .execute(
-            () -> {
-              Optional<ProposeResult> refused =
-                  changes.stream()
-                      .map(this::refusal)
-                      .flatMap(Optional::stream)
-                      .findFirst()
-                      .map(why -> ProposeResult.of(Status.CONFLICT, why))
-                      .or(
-                          () ->
-                              obstacle
-                                  .get()
-                                  .map(why -> ProposeResult.of(Status.NOT_CAUGHT_UP, why)));
-              if (refused.isPresent()) {
-                Executor executor =
-                    callback instanceof LibraryCallback ? context.loop() : context.callbacks();
-                executor.execute(() -> callback.done(refused.get()));
-                return;
-              }
-              Value.Change change =
-                  new Value.Change(expected, context.node(), boot, ++lastNumber, changes);
-              step.accept(
-                  new Event.ChangeMembership(callback, Value.change(change), force, deadline));
-            });
+        .execute(() -> {
+          Optional<ProposeResult> refused =
+              changes.stream()
+                  .map(this::refusal)
+                  .flatMap(Optional::stream)
+                  .findFirst()
+                  .map(why -> ProposeResult.of(Status.CONFLICT, why))
+                  .or(() -> obstacle.get().map(why -> ProposeResult.of(Status.NOT_CAUGHT_UP, why)));
+          if (refused.isPresent()) {
+            Executor executor =
+                callback instanceof LibraryCallback ? context.loop() : context.callbacks();
+            executor.execute(() -> callback.done(refused.get()));
+            return;
+          }
+          Value.Change change =
+              new Value.Change(expected, context.node(), boot, ++lastNumber, changes);
+          step.accept(new Event.ChangeMembership(callback, Value.change(change), force, deadline));
+        });
   }
 
   /** Returns why the node that a change adds must not become a member. Rule U6. */
@@ -211,12 +204,11 @@ final class ChangeRequests implements ReconfigurableGroup {
     CompletableFuture<Void> pause = new CompletableFuture<>();
     context
         .loop()
-        .execute(
-            () -> {
-              pauses.removeIf(CompletableFuture::isDone);
-              pauses.add(pause);
-              context.loop().at(nanos, () -> pause.complete(null));
-            });
+        .execute(() -> {
+          pauses.removeIf(CompletableFuture::isDone);
+          pauses.add(pause);
+          context.loop().at(nanos, () -> pause.complete(null));
+        });
     return pause;
   }
 

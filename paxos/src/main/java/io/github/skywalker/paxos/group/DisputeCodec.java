@@ -89,9 +89,8 @@ final class DisputeCodec {
         },
         new Waiters(
             in.getWaitersList().stream()
-                .map(
-                    each ->
-                        new Waiters.Waiter(each.getNode(), each.getInstance(), each.getIsSilent()))
+                .map(each ->
+                    new Waiters.Waiter(each.getNode(), each.getInstance(), each.getIsSilent()))
                 .toList()),
         in.getSkipPlannedAt());
   }
@@ -102,15 +101,14 @@ final class DisputeCodec {
         in.getMachine(),
         List.copyOf(in.getMembersList()),
         in.getDigestsList().stream()
-            .map(
-                each ->
-                    new Evidence.Digest(
-                        each.getNode(),
-                        each.getValue(),
-                        each.getRelease(),
-                        each.getHasLoaded(),
-                        each.getRound(),
-                        each.getGeneration()))
+            .map(each ->
+                new Evidence.Digest(
+                    each.getNode(),
+                    each.getValue(),
+                    each.getRelease(),
+                    each.getHasLoaded(),
+                    each.getRound(),
+                    each.getGeneration()))
             .toList());
   }
 }

@@ -76,14 +76,13 @@ public final class Disputes {
         evidence.instance(),
         evidence.machine(),
         evidence.digests().stream()
-            .map(
-                each ->
-                    new Dispute.Replica(
-                        each.node(),
-                        each.value(),
-                        each.release(),
-                        each.hasLoaded(),
-                        evidence.outvotes(each.node())))
+            .map(each ->
+                new Dispute.Replica(
+                    each.node(),
+                    each.value(),
+                    each.release(),
+                    each.hasLoaded(),
+                    evidence.outvotes(each.node())))
             .toList());
   }
 
@@ -127,13 +126,11 @@ public final class Disputes {
     CompletableFuture<SortedMap<Integer, MachinesTold>> all = new CompletableFuture<>();
     context
         .loop()
-        .execute(
-            () ->
-                question.accept(
-                    answers -> {
-                      answers.put(context.node(), survey.describe().build());
-                      all.complete(answers);
-                    }));
+        .execute(() ->
+            question.accept(answers -> {
+              answers.put(context.node(), survey.describe().build());
+              all.complete(answers);
+            }));
     return all;
   }
 
@@ -311,11 +308,10 @@ public final class Disputes {
     Call next = new Call(call.node, call.before, call.files, checkpoint);
     return checkpoint
         .await()
-        .thenCompose(
-            refusal ->
-                refusal != null
-                    ? CompletableFuture.completedFuture(refusal)
-                    : ask().thenComposeAsync(again -> consider(next, again), context.loop()));
+        .thenCompose(refusal ->
+            refusal != null
+                ? CompletableFuture.completedFuture(refusal)
+                : ask().thenComposeAsync(again -> consider(next, again), context.loop()));
   }
 
   private String adviseOthers(Map<Integer, MachinesTold> answers) {

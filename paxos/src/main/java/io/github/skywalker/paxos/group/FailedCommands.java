@@ -65,11 +65,10 @@ public final class FailedCommands {
     } else if (kept == null) {
       result.complete(describe(failure, Map.of()));
     } else {
-      ask(
-          answers -> {
-            FailedCommand found = describe(failure, answers);
-            context.callbacks().execute(() -> result.complete(found));
-          });
+      ask(answers -> {
+        FailedCommand found = describe(failure, answers);
+        context.callbacks().execute(() -> result.complete(found));
+      });
     }
     return result;
   }
@@ -373,28 +372,27 @@ public final class FailedCommands {
    */
   public CompletableFuture<Long> lastForBackup() {
     CompletableFuture<Long> result = new CompletableFuture<>();
-    ask(
-        answers -> {
-          MachineFailure failure = life.view().failure();
-          long readable = parts.readableUpTo();
-          if (failure != null
-              && readable >= failure.instance()
-              && (life.view().isInDispute()
-                  || (hasMajorityFailed(failure, answers)
-                      && !ReplicaSurvey.read(answers).hasExecuted(failure.instance())))) {
-            context.callbacks().execute(() -> result.complete(readable));
-          } else {
-            NodeException refusal =
-                new NodeException(
-                    Status.UNAVAILABLE,
-                    "the machines of group "
-                        + context.groupLabel()
-                        + " have stopped on node "
-                        + context.nodeLabel()
-                        + ", and other nodes may have a newer state. Use another node");
-            context.callbacks().execute(() -> result.completeExceptionally(refusal));
-          }
-        });
+    ask(answers -> {
+      MachineFailure failure = life.view().failure();
+      long readable = parts.readableUpTo();
+      if (failure != null
+          && readable >= failure.instance()
+          && (life.view().isInDispute()
+              || (hasMajorityFailed(failure, answers)
+                  && !ReplicaSurvey.read(answers).hasExecuted(failure.instance())))) {
+        context.callbacks().execute(() -> result.complete(readable));
+      } else {
+        NodeException refusal =
+            new NodeException(
+                Status.UNAVAILABLE,
+                "the machines of group "
+                    + context.groupLabel()
+                    + " have stopped on node "
+                    + context.nodeLabel()
+                    + ", and other nodes may have a newer state. Use another node");
+        context.callbacks().execute(() -> result.completeExceptionally(refusal));
+      }
+    });
     return result;
   }
 }

@@ -54,12 +54,11 @@ record FetchingGroup(
     Set<Integer> ahead = new TreeSet<>();
     present
         .peers()
-        .forEach(
-            (peer, upTo) -> {
-              if (upTo > present.chosenUpTo() && services.peers().facts().isUp(peer)) {
-                ahead.add(peer);
-              }
-            });
+        .forEach((peer, upTo) -> {
+          if (upTo > present.chosenUpTo() && services.peers().facts().isUp(peer)) {
+            ahead.add(peer);
+          }
+        });
     return ahead;
   }
 

@@ -259,23 +259,22 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
 
   /** Lets the group take part: from now on it votes, and may lead. Thread: any. */
   public void start() {
-    loop.execute(
-        () -> {
-          List<Event> waiting = early;
-          early = null;
-          life.step(new LifeEvent.Started());
-          if (lostValueReader != null) {
-            announce.run();
-          }
-          step(fault == null ? new Event.Tick() : new Event.Halt(fault));
-          if (waiting != null) {
-            waiting.forEach(this::step);
-          }
-          String damage = replica.damage();
-          if (fault == null && damage != null) {
-            outcomeHandler.onlyLearns(damage);
-          }
-        });
+    loop.execute(() -> {
+      List<Event> waiting = early;
+      early = null;
+      life.step(new LifeEvent.Started());
+      if (lostValueReader != null) {
+        announce.run();
+      }
+      step(fault == null ? new Event.Tick() : new Event.Halt(fault));
+      if (waiting != null) {
+        waiting.forEach(this::step);
+      }
+      String damage = replica.damage();
+      if (fault == null && damage != null) {
+        outcomeHandler.onlyLearns(damage);
+      }
+    });
   }
 
   /* Events. */
@@ -292,33 +291,30 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
    */
   public void grantsChanged() {
     if (GRANTS_CHANGED.compareAndSet(this, 0, 1)) {
-      loop.execute(
-          () -> {
-            grantsChanged = 0;
-            step(new Event.GrantsChanged());
-          });
+      loop.execute(() -> {
+        grantsChanged = 0;
+        step(new Event.GrantsChanged());
+      });
     }
   }
 
   /** Steps the replica only if the grants give it work by the time that the group loop looks. */
   @Override
   public void checkGrants(boolean areSettled) {
-    loop.execute(
-        () -> {
-          if (early == null && replica.needsGrants(areSettled, clock.nanos())) {
-            step(new Event.GrantsChanged());
-          }
-        });
+    loop.execute(() -> {
+      if (early == null && replica.needsGrants(areSettled, clock.nanos())) {
+        step(new Event.GrantsChanged());
+      }
+    });
   }
 
   /** Drops the chosen values in memory that exceed the share of the group. Thread: any. */
   public void fitTailShare() {
-    loop.execute(
-        () -> {
-          if (replica.exceedsTailShare()) {
-            step(new Event.Tick());
-          }
-        });
+    loop.execute(() -> {
+      if (replica.exceedsTailShare()) {
+        step(new Event.Tick());
+      }
+    });
   }
 
   /** Takes the progress of a peer. Returns false if that needs a step, which is rare. */
@@ -496,12 +492,11 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
   /** Writes the hint, unless the executed values may be wrong (Rule V2). Thread: any. */
   @Override
   public void writeHint() {
-    loop.execute(
-        () -> {
-          if (chosenVoteBytes > 0 && replica.disagreement() == null) {
-            step(new Event.WriteHint());
-          }
-        });
+    loop.execute(() -> {
+      if (chosenVoteBytes > 0 && replica.disagreement() == null) {
+        step(new Event.WriteHint());
+      }
+    });
   }
 
   /** Lets other threads see the state of the replica. */

@@ -432,13 +432,12 @@ public final class GroupReads {
     }
     boolean hasCaptured =
         captured != null
-            && captured.timeOut(
-                () ->
-                    failure(
-                        Status.TIMEOUT,
-                        "its answer from a captured state has taken longer than"
-                            + " GroupOptions.proposeTimeout, or has waited behind other such"
-                            + " queries"));
+            && captured.timeOut(() ->
+                failure(
+                    Status.TIMEOUT,
+                    "its answer from a captured state has taken longer than"
+                        + " GroupOptions.proposeTimeout, or has waited behind other such"
+                        + " queries"));
     if (hasCaptured || waiting.stream().anyMatch(batch -> !batch.ended.get())) {
       sweepLater();
     }

@@ -81,11 +81,10 @@ public final class GroupShutdown {
    * reason.
    */
   public void leave(String why) {
-    loop.execute(
-        () -> {
-          results.noteNodeLeaves();
-          groupLoop.step(new Event.Halt(why));
-        });
+    loop.execute(() -> {
+      results.noteNodeLeaves();
+      groupLoop.step(new Event.Halt(why));
+    });
   }
 
   /** Releases the ballot, and answers all requests that wait. */
@@ -101,11 +100,10 @@ public final class GroupShutdown {
    */
   public CompletableFuture<Void> close(String why) {
     return stop(why)
-        .thenCompose(
-            stopped -> {
-              parts.announce().run();
-              return endMachines();
-            })
+        .thenCompose(stopped -> {
+          parts.announce().run();
+          return endMachines();
+        })
         .thenRun(applier.feed()::close)
         .thenRun(() -> comparison.forget(parts.id()));
   }
@@ -113,17 +111,16 @@ public final class GroupShutdown {
   private CompletableFuture<Void> stop(String why) {
     CompletableFuture<Void> stopped = new CompletableFuture<>();
     Runnable then = () -> stopped.complete(null);
-    loop.execute(
-        () -> {
-          groupLoop.takeProposals();
-          groupLoop.step(new Event.Stop(needsHint()));
-          endRequests(why);
-          if (checkpointing == null) {
-            then.run();
-          } else {
-            checkpointing.checkpoints().end(then);
-          }
-        });
+    loop.execute(() -> {
+      groupLoop.takeProposals();
+      groupLoop.step(new Event.Stop(needsHint()));
+      endRequests(why);
+      if (checkpointing == null) {
+        then.run();
+      } else {
+        checkpointing.checkpoints().end(then);
+      }
+    });
     return stopped;
   }
 
@@ -253,11 +250,10 @@ public final class GroupShutdown {
             .thenCompose(nothing -> applier.captures().allClosed());
     applier
         .queue()
-        .inOrder(
-            () -> {
-              lastTask.run();
-              passed.complete(null);
-            });
+        .inOrder(() -> {
+          lastTask.run();
+          passed.complete(null);
+        });
     return free;
   }
 
@@ -281,10 +277,9 @@ public final class GroupShutdown {
    * @return completed when the removal is on disk and the machines are closed
    */
   public CompletableFuture<Void> drop() {
-    loop.execute(
-        () -> {
-          var unused = dropNow();
-        });
+    loop.execute(() -> {
+      var unused = dropNow();
+    });
     return removed();
   }
 
@@ -311,14 +306,13 @@ public final class GroupShutdown {
   private void dropped() {
     var unused =
         endMachines()
-            .thenRun(
-                () -> { // Until then, a machine may be loading a checkpoint.
-                  comparison.forget(parts.id());
-                  if (checkpointing != null) {
-                    loop.execute(checkpointing.checkpoints()::drop);
-                  }
-                  groupLoop.removal().complete(null);
-                });
+            .thenRun(() -> { // Until then, a machine may be loading a checkpoint.
+              comparison.forget(parts.id());
+              if (checkpointing != null) {
+                loop.execute(checkpointing.checkpoints()::drop);
+              }
+              groupLoop.removal().complete(null);
+            });
   }
 
   private void endRequests(String why) {

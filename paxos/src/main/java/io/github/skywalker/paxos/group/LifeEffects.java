@@ -165,12 +165,11 @@ final class LifeEffects implements LifeEffect.Handler {
 
   @Override
   public void askReplicas(LifeEffect.AskReplicas effect) {
-    survey.ask(
-        answers -> {
-          var counted = survey.waits().withoutEnded(answers);
-          life.post(new LifeEvent.Surveyed(effect.ticket(), ReplicaSurvey.read(counted)));
-          reopenIfNamedStateLags(answers);
-        });
+    survey.ask(answers -> {
+      var counted = survey.waits().withoutEnded(answers);
+      life.post(new LifeEvent.Surveyed(effect.ticket(), ReplicaSurvey.read(counted)));
+      reopenIfNamedStateLags(answers);
+    });
   }
 
   /** A member that was silent at the decision has been taken to have the log. Rule H13. */

@@ -72,15 +72,14 @@ final class LostValueReader {
     if (!reading && first > lastRead && first <= upTo && replica.haltReason() == null) {
       reading = true;
       lastRead = first;
-      background.execute(
-          () -> {
-            List<Value> values = new ArrayList<>();
-            try {
-              read(first, upTo, values);
-            } finally {
-              context.loop().execute(() -> found(first, values));
-            }
-          });
+      background.execute(() -> {
+        List<Value> values = new ArrayList<>();
+        try {
+          read(first, upTo, values);
+        } finally {
+          context.loop().execute(() -> found(first, values));
+        }
+      });
     }
   }
 

@@ -42,11 +42,9 @@ final class NamedCheckpoint {
 
   /** Completes with null when the checkpoint is durable, and otherwise with the refusal. */
   CompletableFuture<@Nullable ControlResult> await() {
-    survey.whenEnded(
-        () ->
-            ended.complete(
-                ControlResult.of(
-                    Status.STOPPED, "nothing is decided, and this replica is closed")));
+    survey.whenEnded(() ->
+        ended.complete(
+            ControlResult.of(Status.STOPPED, "nothing is decided, and this replica is closed")));
     survey.askToSave(node, wanted, this::answered);
     return ended;
   }

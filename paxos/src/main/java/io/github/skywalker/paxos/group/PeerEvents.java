@@ -168,12 +168,11 @@ public final class PeerEvents {
   private void resumeAfterLoops() {
     AtomicInteger busy = new AtomicInteger(groupLoops.size());
     for (Executor each : groupLoops) {
-      each.execute(
-          () -> {
-            if (busy.decrementAndGet() == 0) {
-              loop.execute(() -> loop.at(clock.nanos() + PAUSE_NANOS, this::resume));
-            }
-          });
+      each.execute(() -> {
+        if (busy.decrementAndGet() == 0) {
+          loop.execute(() -> loop.at(clock.nanos() + PAUSE_NANOS, this::resume));
+        }
+      });
     }
   }
 

@@ -92,11 +92,10 @@ final class RebuildSteps {
     var unused =
         checkpoints
             .takeIfPossible()
-            .whenComplete(
-                (instance, failure) -> {
-                  checkpoints.tidyAgain(); // The named replica has its checkpoint already.
-                  life.post(new LifeEvent.StepDone(ticket));
-                });
+            .whenComplete((instance, failure) -> {
+              checkpoints.tidyAgain(); // The named replica has its checkpoint already.
+              life.post(new LifeEvent.StepDone(ticket));
+            });
   }
 
   void store(LifeEffect.Store marks) {
@@ -123,26 +122,24 @@ final class RebuildSteps {
   void storeDispute() {
     context
         .checkpointLoop()
-        .execute(
-            () -> {
-              LifeView now = life.view();
-              try {
-                if (!shutdown.isRemoved()) {
-                  StoredDispute.write(kept, now.dispute());
-                }
-              } catch (IOException failed) {
-                log.warn(
-                    "Group {}: its dispute cannot be stored yet: {}",
-                    context.groupLabel(),
-                    failed.toString());
-                if (!now.hasEnded()) {
-                  RunLoop loop = context.loop();
-                  loop.execute(
-                      () ->
-                          loop.at(context.clock().nanos() + STORE_PAUSE_NANOS, this::storeDispute));
-                }
-              }
-            });
+        .execute(() -> {
+          LifeView now = life.view();
+          try {
+            if (!shutdown.isRemoved()) {
+              StoredDispute.write(kept, now.dispute());
+            }
+          } catch (IOException failed) {
+            log.warn(
+                "Group {}: its dispute cannot be stored yet: {}",
+                context.groupLabel(),
+                failed.toString());
+            if (!now.hasEnded()) {
+              RunLoop loop = context.loop();
+              loop.execute(
+                  () -> loop.at(context.clock().nanos() + STORE_PAUSE_NANOS, this::storeDispute));
+            }
+          }
+        });
   }
 
   void unmark(long ticket) {
@@ -193,21 +190,20 @@ final class RebuildSteps {
   /** See {@link Group#createMachines}. Thread: any. */
   CompletableFuture<Void> createMachines(boolean keepsFiles, Callable<GroupOptions> create) {
     Task task = new Task(LifeEvent.CreationFailed::new);
-    return shutdown.replaceMachines(
-        () -> {
-          task.run(
-              this::onOpeningLoop,
-              () -> {
-                GroupOptions next = create.call();
-                MachineLife machines = services.resources().machines().of(next);
-                shutdown.use(machines);
-                machines.requireNew();
-                StoredStateCheck.claim(next, services.resources());
-                options = next;
-                task.end(new LifeEvent.MachinesCreated(keepsFiles));
-              });
-          return task.done;
-        });
+    return shutdown.replaceMachines(() -> {
+      task.run(
+          this::onOpeningLoop,
+          () -> {
+            GroupOptions next = create.call();
+            MachineLife machines = services.resources().machines().of(next);
+            shutdown.use(machines);
+            machines.requireNew();
+            StoredStateCheck.claim(next, services.resources());
+            options = next;
+            task.end(new LifeEvent.MachinesCreated(keepsFiles));
+          });
+      return task.done;
+    });
   }
 
   void startMachines(LifeEffect.StartMachines effect) {
@@ -365,29 +361,27 @@ final class RebuildSteps {
     }
 
     void run(Executor loop, Part part) {
-      loop.execute(
-          () -> {
-            try {
-              part.run();
-            } catch (Exception | Error failed) {
-              MemoryAlarm.check(failed);
-              log.error(
-                  "Group {}: a step of its repair has failed.",
-                  context.groupLabel(),
-                  printable(failed));
-              end(failure.apply(ExceptionText.quote(failed)));
-            }
-          });
+      loop.execute(() -> {
+        try {
+          part.run();
+        } catch (Exception | Error failed) {
+          MemoryAlarm.check(failed);
+          log.error(
+              "Group {}: a step of its repair has failed.",
+              context.groupLabel(),
+              printable(failed));
+          end(failure.apply(ExceptionText.quote(failed)));
+        }
+      });
     }
 
     /** Runs a part when no call of the machines runs. They stay open until the task is done. */
     void withMachines(Executor loop, Part part) {
       var unused =
-          shutdown.reloadMachines(
-              () -> {
-                run(loop, ifAwaited(part));
-                return done;
-              });
+          shutdown.reloadMachines(() -> {
+            run(loop, ifAwaited(part));
+            return done;
+          });
     }
 
     void last(Executor loop, Part part) {
@@ -419,11 +413,10 @@ final class RebuildSteps {
     void end(LifeEvent result) {
       context
           .loop()
-          .execute(
-              () -> {
-                life.step(result);
-                done.complete(null);
-              });
+          .execute(() -> {
+            life.step(result);
+            done.complete(null);
+          });
     }
   }
 

@@ -190,9 +190,8 @@ public final class ReplicaSurvey {
     Set<Integer> nodes = new TreeSet<>(view.peers().keySet());
     view.membership().members().forEach(member -> nodes.add(member.nodeId()));
     nodes.addAll(life.view().dispute().waiters().nodes());
-    nodes.removeIf(
-        node ->
-            node == context.node() || peers.grants().isWitness(node) || !peers.facts().isUp(node));
+    nodes.removeIf(node ->
+        node == context.node() || peers.grants().isWitness(node) || !peers.facts().isUp(node));
     return nodes;
   }
 
@@ -302,14 +301,13 @@ public final class ReplicaSurvey {
     }
     MachinesTold answer = message.getMachinesTold();
     Runnable learning = learning(answer.getSkips());
-    mailbox.execute(
-        () -> {
-          learning.run();
-          learn(answer.getDispute());
-          if (inquiries != null) {
-            inquiries.received(node, answer.getId(), answer);
-          }
-        });
+    mailbox.execute(() -> {
+      learning.run();
+      learn(answer.getDispute());
+      if (inquiries != null) {
+        inquiries.received(node, answer.getId(), answer);
+      }
+    });
   }
 
   private void answer(int node, MachinesAsked question) {

@@ -197,19 +197,17 @@ final class CatalogCalls implements Catalog {
     }
     return access
         .catchUp()
-        .thenCompose(
-            applied -> {
-              List<CatalogGroup> rows = view.catalog().groupOrShards(asked.getName());
-              if (rows.isEmpty()) {
-                throw new NodeException(
-                    Status.INVALID_NODE, CatalogCommands.noGroup(asked.getName()));
-              }
-              return CompletableFuture.allOf(
-                  rows.stream()
-                      .map(CatalogGroup::getName)
-                      .map(runFor)
-                      .toArray(CompletableFuture<?>[]::new));
-            });
+        .thenCompose(applied -> {
+          List<CatalogGroup> rows = view.catalog().groupOrShards(asked.getName());
+          if (rows.isEmpty()) {
+            throw new NodeException(Status.INVALID_NODE, CatalogCommands.noGroup(asked.getName()));
+          }
+          return CompletableFuture.allOf(
+              rows.stream()
+                  .map(CatalogGroup::getName)
+                  .map(runFor)
+                  .toArray(CompletableFuture<?>[]::new));
+        });
   }
 
   @Override

@@ -58,10 +58,9 @@ final class FoundingOrder {
   }
 
   void fail(Status status, String reason) {
-    callers.forEach(
-        caller ->
-            caller.completeExceptionally(
-                new NodeException(status, "No cluster was founded: " + reason)));
+    callers.forEach(caller ->
+        caller.completeExceptionally(
+            new NodeException(status, "No cluster was founded: " + reason)));
     callers.clear();
   }
 }

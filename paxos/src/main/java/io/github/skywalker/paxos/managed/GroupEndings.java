@@ -84,22 +84,20 @@ final class GroupEndings {
 
   /** See {@link Catalog#outages}. */
   CompletableFuture<List<Catalog.Outage>> outages() {
-    return whenCurrent(
-        () -> {
-          List<CatalogGroup> doubtful =
-              view.catalog().groups().stream()
-                  .filter(row -> row.getId() != Catalog.GROUP)
-                  .filter(row -> !view.facts(row).hasMajority() || hasWitnessButNoLeader(row))
-                  .toList();
-          return surveys
-              .of(doubtful)
-              .thenApply(
-                  seen ->
-                      doubtful.stream()
-                          .filter(row -> !canContinue(row, seen))
-                          .map(row -> outage(row, seen))
-                          .toList());
-        });
+    return whenCurrent(() -> {
+      List<CatalogGroup> doubtful =
+          view.catalog().groups().stream()
+              .filter(row -> row.getId() != Catalog.GROUP)
+              .filter(row -> !view.facts(row).hasMajority() || hasWitnessButNoLeader(row))
+              .toList();
+      return surveys
+          .of(doubtful)
+          .thenApply(seen ->
+              doubtful.stream()
+                  .filter(row -> !canContinue(row, seen))
+                  .map(row -> outage(row, seen))
+                  .toList());
+    });
   }
 
   private boolean hasWitnessButNoLeader(CatalogGroup row) {
@@ -138,23 +136,19 @@ final class GroupEndings {
 
   /** See {@link Catalog#recoverGroup}. */
   CompletableFuture<Integer> recover(int group) {
-    return whenCurrent(
-        () -> {
-          CatalogGroup row = group == Catalog.GROUP ? null : view.catalog().group(group);
-          if (row == null) {
-            throw new NodeException(
-                Status.INVALID_NODE, "the cluster has no group with the id " + group);
-          }
-          return surveys
-              .of(List.of(row))
-              .thenCompose(
-                  seen ->
-                      access.submit(CatalogCommand.newBuilder().setRecover(recoveryOf(row, seen))))
-              .thenCompose(
-                  done ->
-                      awaitEnd(EndedGroup.of(row), node -> true)
-                          .thenApply(ended -> done.getGroup()));
-        });
+    return whenCurrent(() -> {
+      CatalogGroup row = group == Catalog.GROUP ? null : view.catalog().group(group);
+      if (row == null) {
+        throw new NodeException(
+            Status.INVALID_NODE, "the cluster has no group with the id " + group);
+      }
+      return surveys
+          .of(List.of(row))
+          .thenCompose(
+              seen -> access.submit(CatalogCommand.newBuilder().setRecover(recoveryOf(row, seen))))
+          .thenCompose(done ->
+              awaitEnd(EndedGroup.of(row), node -> true).thenApply(ended -> done.getGroup()));
+    });
   }
 
   private RecoverGroup recoveryOf(CatalogGroup row, Sightings seen) {
@@ -257,12 +251,10 @@ final class GroupEndings {
             : CatalogCommand.newBuilder().setDelete(name);
     return forAll(rows, this::requireReachable)
         .thenCompose(reachable -> access.submit(command))
-        .thenCompose(
-            done ->
-                awaitDeletion(
-                    name,
-                    ended(
-                        name, rows, areShards ? done.getShardsList() : List.of(done.getGroup()))));
+        .thenCompose(done ->
+            awaitDeletion(
+                name,
+                ended(name, rows, areShards ? done.getShardsList() : List.of(done.getGroup()))));
   }
 
   /** A name like that of a shard does not prove that the group is one. Rule G28. */
@@ -295,11 +287,9 @@ final class GroupEndings {
   /** A repetition of the call waits again, although the catalog no longer has the name. */
   private CompletableFuture<Void> awaitDeletion(String name, List<EndedGroup> groups) {
     return forAll(groups, group -> awaitEnd(group, this::isGivenUp))
-        .whenComplete(
-            (ended, failure) -> {
-              var unused =
-                  failure == null ? unconfirmed.remove(name) : unconfirmed.put(name, groups);
-            });
+        .whenComplete((ended, failure) -> {
+          var unused = failure == null ? unconfirmed.remove(name) : unconfirmed.put(name, groups);
+        });
   }
 
   private EndedGroup onAllNodes(String name, int group) {
@@ -316,20 +306,19 @@ final class GroupEndings {
     }
     return surveys
         .of(List.of(row))
-        .thenAccept(
-            seen -> {
-              List<Integer> cutOff = cutOff(group, seen::runs);
-              if (cutOff.size() >= group.majority()) {
-                throw new NodeException(
-                    Status.UNAVAILABLE,
-                    "the group \""
-                        + row.getName()
-                        + "\" was not deleted: the nodes "
-                        + view.labels().ofNodes(cutOff)
-                        + " do not answer, and may still serve it. Repeat the call when they have"
-                        + " returned. If they are lost for good, drain them first");
-              }
-            });
+        .thenAccept(seen -> {
+          List<Integer> cutOff = cutOff(group, seen::runs);
+          if (cutOff.size() >= group.majority()) {
+            throw new NodeException(
+                Status.UNAVAILABLE,
+                "the group \""
+                    + row.getName()
+                    + "\" was not deleted: the nodes "
+                    + view.labels().ofNodes(cutOff)
+                    + " do not answer, and may still serve it. Repeat the call when they have"
+                    + " returned. If they are lost for good, drain them first");
+          }
+        });
   }
 
   private List<Integer> cutOff(EndedGroup group, IntPredicate runs) {
@@ -355,13 +344,12 @@ final class GroupEndings {
       return CompletableFuture.completedFuture(null);
     }
     return awaitEnd(new EndedGroup(-1, "", List.of(), 1), node -> true)
-        .handle(
-            (known, failure) -> {
-              if (failure == null) { // Otherwise the group exists nevertheless.
-                knownRemovals = removals;
-              }
-              return null;
-            });
+        .handle((known, failure) -> {
+          if (failure == null) { // Otherwise the group exists nevertheless.
+            knownRemovals = removals;
+          }
+          return null;
+        });
   }
 
   /* The end of the former group. */
@@ -427,33 +415,31 @@ final class GroupEndings {
       var unused =
           surveys
               .of(List.of(group.surveyed(view.runningIds())))
-              .whenComplete(
-                  (seen, failure) -> {
-                    String obstacle =
-                        failure != null
-                            ? ExceptionText.rawMessage(Throwables.getRootCause(failure))
-                            : obstacle(seen);
-                    if (obstacle == null) {
-                      done.complete(null);
-                    } else if (surveys.isStopped()
-                        || clock.nanos() - began > CatalogAccess.TIMEOUT.toNanos()) {
-                      giveUp(obstacle);
-                    } else {
-                      pausing.add(this);
-                      loop.at(clock.nanos() + pauseNanos, this::resume);
-                      pauseNanos = Math.min(2 * pauseNanos, leaseNanos / 8);
-                    }
-                  });
+              .whenComplete((seen, failure) -> {
+                String obstacle =
+                    failure != null
+                        ? ExceptionText.rawMessage(Throwables.getRootCause(failure))
+                        : obstacle(seen);
+                if (obstacle == null) {
+                  done.complete(null);
+                } else if (surveys.isStopped()
+                    || clock.nanos() - began > CatalogAccess.TIMEOUT.toNanos()) {
+                  giveUp(obstacle);
+                } else {
+                  pausing.add(this);
+                  loop.at(clock.nanos() + pauseNanos, this::resume);
+                  pauseNanos = Math.min(2 * pauseNanos, leaseNanos / 8);
+                }
+              });
     }
 
     private @Nullable String obstacle(Sightings seen) {
       Set<Integer> open = new TreeSet<>(group.nodes());
       open.addAll(seen.holders(group.id()));
-      open.removeIf(
-          node ->
-              seen.runs(node)
-                  ? seen.hasEnded(node, group.id(), catalogInstance)
-                  : hasStopped.test(node));
+      open.removeIf(node ->
+          seen.runs(node)
+              ? seen.hasEnded(node, group.id(), catalogInstance)
+              : hasStopped.test(node));
       boolean isPatient =
           clock.nanos() - began < leaseNanos
               && Stream.concat(open.stream(), view.runningIds().stream())

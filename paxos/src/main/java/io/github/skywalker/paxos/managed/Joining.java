@@ -184,13 +184,12 @@ final class Joining {
           new NodeException(Status.STOPPED, "this node has stopped; " + waitsFor));
     }
     CompletableFuture<String> result = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          order.give(result);
-          if (isStopped) {
-            stop();
-          }
-        });
+    loop.execute(() -> {
+      order.give(result);
+      if (isStopped) {
+        stop();
+      }
+    });
     return result;
   }
 
@@ -572,28 +571,27 @@ final class Joining {
     resources
         .loops()
         .background()
-        .execute(
-            () -> {
-              try {
-                cluster.join(
-                    card.toBuilder().clearObstacle().setIsNew(!isFounder(card)).build(),
-                    Math.min(card.getFormat(), allowedFormat()));
-                log.info(
-                    "Node {} has joined the cluster {}.",
-                    resources.options().self(),
-                    card.getClusterId());
-                loop.execute(() -> joined.accept(card));
-              } catch (IOException failed) {
-                // The file may be written, so this process must not join another cluster.
-                waitsFor =
-                    "the data directory cannot be written; repair the cause, and restart the node";
-                log.error(
-                    "Node {} cannot join its cluster: {}.",
-                    resources.options().self(),
-                    waitsFor,
-                    failed);
-                loop.execute(this::stop);
-              }
-            });
+        .execute(() -> {
+          try {
+            cluster.join(
+                card.toBuilder().clearObstacle().setIsNew(!isFounder(card)).build(),
+                Math.min(card.getFormat(), allowedFormat()));
+            log.info(
+                "Node {} has joined the cluster {}.",
+                resources.options().self(),
+                card.getClusterId());
+            loop.execute(() -> joined.accept(card));
+          } catch (IOException failed) {
+            // The file may be written, so this process must not join another cluster.
+            waitsFor =
+                "the data directory cannot be written; repair the cause, and restart the node";
+            log.error(
+                "Node {} cannot join its cluster: {}.",
+                resources.options().self(),
+                waitsFor,
+                failed);
+            loop.execute(this::stop);
+          }
+        });
   }
 }

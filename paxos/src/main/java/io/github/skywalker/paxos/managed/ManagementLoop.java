@@ -104,11 +104,10 @@ final class ManagementLoop {
    * Thread: any.
    */
   void start() {
-    loop.execute(
-        () -> {
-          parts.joining.start();
-          checkPeriodically();
-        });
+    loop.execute(() -> {
+      parts.joining.start();
+      checkPeriodically();
+    });
   }
 
   /** Begins no further steps. The future completes when that is so. Thread: any. */

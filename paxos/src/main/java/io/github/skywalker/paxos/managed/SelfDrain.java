@@ -65,12 +65,11 @@ final class SelfDrain {
       ended.complete(null);
     } else if (hasBegun.compareAndSet(false, true)) {
       long now = clock.nanos();
-      loop.execute(
-          () -> {
-            watchAt = now;
-            reportAt = now;
-            look(now, new RescueWatch(view, nodeOptions, now));
-          });
+      loop.execute(() -> {
+        watchAt = now;
+        reportAt = now;
+        look(now, new RescueWatch(view, nodeOptions, now));
+      });
     }
     return ended;
   }

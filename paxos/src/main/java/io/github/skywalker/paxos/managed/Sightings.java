@@ -32,20 +32,19 @@ final class Sightings {
 
   /** Adds the answers to one question, by the nodes that gave them. */
   Sightings add(Map<Integer, SurveyAnswer> answers) {
-    answers.forEach(
-        (sender, answer) -> {
-          IntPredicate counts = node -> node == sender || !answers.containsKey(node);
-          for (SurveyAnswer.RunningNode node : answer.getNodesList()) {
-            if (counts.test(node.getNode())) {
-              running.merge(node.getNode(), node.getCatalogUpTo(), Math::max);
-            }
-          }
-          for (SurveyAnswer.OpenReplica replica : answer.getReplicasList()) {
-            if (counts.test(replica.getNode())) {
-              replicas.row(replica.getGroup()).merge(replica.getNode(), replica, Sightings::best);
-            }
-          }
-        });
+    answers.forEach((sender, answer) -> {
+      IntPredicate counts = node -> node == sender || !answers.containsKey(node);
+      for (SurveyAnswer.RunningNode node : answer.getNodesList()) {
+        if (counts.test(node.getNode())) {
+          running.merge(node.getNode(), node.getCatalogUpTo(), Math::max);
+        }
+      }
+      for (SurveyAnswer.OpenReplica replica : answer.getReplicasList()) {
+        if (counts.test(replica.getNode())) {
+          replicas.row(replica.getGroup()).merge(replica.getNode(), replica, Sightings::best);
+        }
+      }
+    });
     return this;
   }
 

@@ -67,11 +67,10 @@ record Sources(NodeResources resources, ClusterView view, NodeCheckpoints checkp
 
   private boolean awaitsReport(CatalogGroup row) {
     return row.getMembersList().stream()
-        .anyMatch(
-            node ->
-                view.isUp(node)
-                    && !view.replica(node, row.getId()).isReported()
-                    && !view.replica(node, row.getId()).hasFailed());
+        .anyMatch(node ->
+            view.isUp(node)
+                && !view.replica(node, row.getId()).isReported()
+                && !view.replica(node, row.getId()).hasFailed());
   }
 
   private CompletableFuture<Catalog.Taken> checkpoint(int group, List<Integer> nodes) {
@@ -94,18 +93,16 @@ record Sources(NodeResources resources, ClusterView view, NodeCheckpoints checkp
     Set<Integer> up = running.stream().map(Layout.Replica::nodeId).collect(Collectors.toSet());
     Stream<KeptReplica> open =
         running.stream()
-            .filter(
-                replica ->
-                    replica.isVoting()
-                        && (replica.chosenUpTo() > 0
-                            || row.getMembersList().contains(replica.nodeId())))
-            .map(
-                replica ->
-                    KeptReplica.newBuilder()
-                        .setGroup(row.getId())
-                        .setNode(replica.nodeId())
-                        .setUpTo(replica.chosenUpTo())
-                        .build());
+            .filter(replica ->
+                replica.isVoting()
+                    && (replica.chosenUpTo() > 0
+                        || row.getMembersList().contains(replica.nodeId())))
+            .map(replica ->
+                KeptReplica.newBuilder()
+                    .setGroup(row.getId())
+                    .setNode(replica.nodeId())
+                    .setUpTo(replica.chosenUpTo())
+                    .build());
     return Stream.concat(
             open, row.getKeptList().stream().filter(kept -> up.contains(kept.getNode())))
         .max(

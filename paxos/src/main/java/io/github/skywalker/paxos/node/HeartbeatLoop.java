@@ -145,14 +145,13 @@ final class HeartbeatLoop {
 
   /** Starts to send heartbeats. Thread: any. */
   void start() {
-    loop.execute(
-        () -> {
-          beat();
-          long wait = grants.waitEnd(clock.nanos());
-          if (wait != Times.NEVER) {
-            loop.at(wait, () -> events.givenGrantChanged(PeerEvents.ALL_PEERS));
-          }
-        });
+    loop.execute(() -> {
+      beat();
+      long wait = grants.waitEnd(clock.nanos());
+      if (wait != Times.NEVER) {
+        loop.at(wait, () -> events.givenGrantChanged(PeerEvents.ALL_PEERS));
+      }
+    });
   }
 
   /** Sends and answers no heartbeat from now on. Thread: any. */
@@ -162,23 +161,21 @@ final class HeartbeatLoop {
 
   /** Stops after a last heartbeat, which tells the peers that this node is closing. Rule G24. */
   void stopInOrder() {
-    loop.execute(
-        () -> {
-          if (!stopped) {
-            stopped = true;
-            sendToAll();
-          }
-        });
+    loop.execute(() -> {
+      if (!stopped) {
+        stopped = true;
+        sendToAll();
+      }
+    });
   }
 
   /** Sends an extra heartbeat to all peers. Thread: any. */
   void beatNow() {
-    loop.execute(
-        () -> {
-          if (!stopped) {
-            sendToAll();
-          }
-        });
+    loop.execute(() -> {
+      if (!stopped) {
+        sendToAll();
+      }
+    });
   }
 
   /**
@@ -356,13 +353,12 @@ final class HeartbeatLoop {
 
   /** Called when a node was connected. Thread: any. */
   void connected(int node) {
-    loop.execute(
-        () -> {
-          heartbeats.connected(node, clock.nanos());
-          peerGroups.connected(node);
-          heldGrantChanged(node); // No confirmations were asked for meanwhile.
-          askForGrant(node, FIRST_PAUSE_NANOS);
-        });
+    loop.execute(() -> {
+      heartbeats.connected(node, clock.nanos());
+      peerGroups.connected(node);
+      heldGrantChanged(node); // No confirmations were asked for meanwhile.
+      askForGrant(node, FIRST_PAUSE_NANOS);
+    });
   }
 
   /**
@@ -393,15 +389,14 @@ final class HeartbeatLoop {
 
   /** Called when a node is no longer connected. Thread: any. */
   void disconnected(int node) {
-    loop.execute(
-        () -> {
-          heartbeats.disconnected(node, clock.nanos());
-          loop.at(
-              clock.nanos() + FastFailover.graceNanos(heartbeats.leaseNanos()),
-              () -> wakeGroupsOf(node));
-          peerGroups.disconnected(node);
-          withNewMachines.removeIf(id -> !keepsNewMachines(groups.get(id), node));
-        });
+    loop.execute(() -> {
+      heartbeats.disconnected(node, clock.nanos());
+      loop.at(
+          clock.nanos() + FastFailover.graceNanos(heartbeats.leaseNanos()),
+          () -> wakeGroupsOf(node));
+      peerGroups.disconnected(node);
+      withNewMachines.removeIf(id -> !keepsNewMachines(groups.get(id), node));
+    });
   }
 
   /** Receives a heartbeat of another node. Thread: any. */

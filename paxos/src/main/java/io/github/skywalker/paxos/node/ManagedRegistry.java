@@ -103,11 +103,10 @@ public final class ManagedRegistry implements HostedGroups {
               registry.requireOpenable(group);
               return registry.wasRemoved(group);
             })
-        .thenCompose(
-            returns ->
-                returns
-                    ? openAgain(group, options, cleanUp)
-                    : openKept(group, options, cleanUp, isCopy));
+        .thenCompose(returns ->
+            returns
+                ? openAgain(group, options, cleanUp)
+                : openKept(group, options, cleanUp, isCopy));
   }
 
   private CompletableFuture<Void> openAgain(
@@ -231,11 +230,10 @@ public final class ManagedRegistry implements HostedGroups {
                 LogRecordCodec.dropped(
                     id, resources.storage().log().state(id), resources.storage().log().last(id)))
         .thenCompose(state -> erase(id, List.of(state)))
-        .thenRun(
-            () -> {
-              registry.stored().remove(id);
-              resources.changes().publish(id);
-            });
+        .thenRun(() -> {
+          registry.stored().remove(id);
+          resources.changes().publish(id);
+        });
   }
 
   /**
@@ -247,17 +245,16 @@ public final class ManagedRegistry implements HostedGroups {
     records.add(new LogRecord(group, LogRecord.Kind.DROP, 0, LogRecord.EMPTY, LogRecord.EMPTY));
     return CompletableFuture.completedFuture(records)
         .thenComposeAsync(this::append, loops.ofCheckpoints(group))
-        .thenCompose(
-            nothing ->
-                call(
-                    loops.ofCheckpoints(group),
-                    () -> {
-                      GroupCheckpoints checkpoints = resources.storage().checkpoints(group);
-                      if (checkpoints != null) {
-                        checkpoints.deleteAll();
-                      }
-                      return group;
-                    }))
+        .thenCompose(nothing ->
+            call(
+                loops.ofCheckpoints(group),
+                () -> {
+                  GroupCheckpoints checkpoints = resources.storage().checkpoints(group);
+                  if (checkpoints != null) {
+                    checkpoints.deleteAll();
+                  }
+                  return group;
+                }))
         .thenAccept(erased -> {});
   }
 
@@ -294,11 +291,10 @@ public final class ManagedRegistry implements HostedGroups {
         group
             .shutdown()
             .close("the replica was replaced")
-            .thenRun(
-                () -> {
-                  closing.remove(id);
-                  closed.complete(null);
-                });
+            .thenRun(() -> {
+              closing.remove(id);
+              closed.complete(null);
+            });
     return closed;
   }
 
@@ -330,18 +326,17 @@ public final class ManagedRegistry implements HostedGroups {
       return CompletableFuture.completedFuture(LoggedVotes.getDefaultInstance());
     }
     return close(group)
-        .thenCompose(
-            closed ->
-                call(
-                    loops.ofCheckpoints(group),
-                    () ->
-                        isUsable(group, resources.storage().checkpoints(group))
-                            ? VoteMerge.read(
-                                resources.storage().log(),
-                                group,
-                                after,
-                                resources.options().maxFrameBytes() / 2)
-                            : LoggedVotes.getDefaultInstance()));
+        .thenCompose(closed ->
+            call(
+                loops.ofCheckpoints(group),
+                () ->
+                    isUsable(group, resources.storage().checkpoints(group))
+                        ? VoteMerge.read(
+                            resources.storage().log(),
+                            group,
+                            after,
+                            resources.options().maxFrameBytes() / 2)
+                        : LoggedVotes.getDefaultInstance()));
   }
 
   @Override
@@ -360,30 +355,24 @@ public final class ManagedRegistry implements HostedGroups {
   public CompletableFuture<Void> copy(int from, int group, Membership founding, OtherVotes others) {
     LogStore log = resources.storage().log();
     return call(loops.slowTasks(), () -> isCopied(log, from, group))
-        .thenCompose(
-            exists ->
-                exists
-                    ? CompletableFuture.completedFuture(null)
-                    : close(from)
-                        .thenCompose(
-                            closed ->
-                                call(
-                                    loops.ofCheckpoints(from),
-                                    () -> VoteMerge.knownChosen(log, from)))
-                        .thenCompose(
-                            known ->
-                                others
-                                    .after(known)
-                                    .thenCompose(
-                                        votes ->
-                                            rewrite(
-                                                group,
-                                                writer ->
-                                                    writer.write(
-                                                        merged(from, known, votes),
-                                                        group,
-                                                        founding,
-                                                        copied -> {})))));
+        .thenCompose(exists ->
+            exists
+                ? CompletableFuture.completedFuture(null)
+                : close(from)
+                    .thenCompose(closed ->
+                        call(loops.ofCheckpoints(from), () -> VoteMerge.knownChosen(log, from)))
+                    .thenCompose(known ->
+                        others
+                            .after(known)
+                            .thenCompose(votes ->
+                                rewrite(
+                                    group,
+                                    writer ->
+                                        writer.write(
+                                            merged(from, known, votes),
+                                            group,
+                                            founding,
+                                            copied -> {})))));
   }
 
   private SavedGroup merged(int group, long knownChosen, List<List<LoggedVotes>> others)
@@ -446,15 +435,14 @@ public final class ManagedRegistry implements HostedGroups {
             resources.storage().log(),
             log);
     return erase(group, List.of())
-        .thenCompose(
-            nothing ->
-                call(
-                    loops.ofCheckpoints(group),
-                    () -> {
-                      content.writeTo(writer);
-                      writer.flush();
-                      return group;
-                    }))
+        .thenCompose(nothing ->
+            call(
+                loops.ofCheckpoints(group),
+                () -> {
+                  content.writeTo(writer);
+                  writer.flush();
+                  return group;
+                }))
         .thenCompose(written -> log.lastBatch);
   }
 }

@@ -231,12 +231,11 @@ public final class NodeGroups {
             .written()
             .failure()
             .thenAccept(why -> open.values().forEach(group -> group.groupLoop().logFailed(why)));
-    peers.exclusion.whenExcluded(
-        () -> {
-          heartbeatLoop.stop();
-          resources.founding().abandon();
-          peers.close();
-        });
+    peers.exclusion.whenExcluded(() -> {
+      heartbeatLoop.stop();
+      resources.founding().abandon();
+      peers.close();
+    });
     registry.openAll(
         witnessGroups.isActive() ? witnessGroups.stored() : resources.options().groups(),
         () -> {

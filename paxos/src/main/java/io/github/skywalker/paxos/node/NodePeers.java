@@ -243,13 +243,12 @@ public final class NodePeers {
                     "the founders " + resources.labels().ofNodes(silent) + " have not answered"));
           }
         });
-    return founded.exceptionallyCompose(
-        failed ->
-            CompletableFuture.failedFuture(
-                new NodeException(
-                    Status.UNAVAILABLE,
-                    "No cluster was founded: "
-                        + Objects.requireNonNullElse(exclusion.reason(), failed.getMessage()))));
+    return founded.exceptionallyCompose(failed ->
+        CompletableFuture.failedFuture(
+            new NodeException(
+                Status.UNAVAILABLE,
+                "No cluster was founded: "
+                    + Objects.requireNonNullElse(exclusion.reason(), failed.getMessage()))));
   }
 
   /** Closes all connections, and fails the calls that wait for peers. Can be called again. */

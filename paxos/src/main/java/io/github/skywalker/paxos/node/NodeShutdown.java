@@ -135,13 +135,12 @@ public final class NodeShutdown {
               .thenCompose(nothing -> managed == null ? none : managed.requests().endRequests())
               .thenCompose(nothing -> resources.closeLog())
               .thenCompose(nothing -> finish())
-              .whenComplete(
-                  (nothing, failed) -> {
-                    if (failed != null) {
-                      log.error("Closing node {} failed.", node, printable(failed));
-                    }
-                    stopped.complete(null);
-                  });
+              .whenComplete((nothing, failed) -> {
+                if (failed != null) {
+                  log.error("Closing node {} failed.", node, printable(failed));
+                }
+                stopped.complete(null);
+              });
     }
     return stopped;
   }

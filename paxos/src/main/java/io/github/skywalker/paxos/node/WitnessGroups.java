@@ -113,22 +113,20 @@ final class WitnessGroups {
     resources
         .loops()
         .ofOpening(id)
-        .execute(
-            () -> {
-              var unused =
-                  registry
-                      .open(group, () -> openNew(group), open -> {})
-                      .exceptionally(
-                          failed -> {
-                            if (!registry.isClosed()) {
-                              log.error(
-                                  "This witness cannot open group {}.",
-                                  resources.labels().ofGroup(id),
-                                  failed);
-                            }
-                            return null;
-                          });
-            });
+        .execute(() -> {
+          var unused =
+              registry
+                  .open(group, () -> openNew(group), open -> {})
+                  .exceptionally(failed -> {
+                    if (!registry.isClosed()) {
+                      log.error(
+                          "This witness cannot open group {}.",
+                          resources.labels().ofGroup(id),
+                          failed);
+                    }
+                    return null;
+                  });
+        });
   }
 
   /** The first record holds the founders, since the next start has them only from the log. */

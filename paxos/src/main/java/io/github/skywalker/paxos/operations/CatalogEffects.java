@@ -82,11 +82,10 @@ final class CatalogEffects {
       Catalog catalog, String target, IntFunction<CompletableFuture<Void>> call) {
     Layout.Host host = find(catalog.layout(), target);
     return call.apply(host.member().nodeId())
-        .thenApply(
-            done ->
-                new Row()
-                    .with("node", host.member().nodeId())
-                    .with("address", Address.of(host.member())));
+        .thenApply(done ->
+            new Row()
+                .with("node", host.member().nodeId())
+                .with("address", Address.of(host.member())));
   }
 
   /** Begins a manual move, and returns a row that describes it. */
@@ -97,14 +96,13 @@ final class CatalogEffects {
     Member to = find(layout, request.text(Parameter.TO)).member();
     return catalog
         .moveReplica(name, from.nodeId(), to.nodeId())
-        .thenApply(
-            done ->
-                new Row()
-                    .with("name", name)
-                    .with("from", from.nodeId())
-                    .with("fromAddress", Address.of(from))
-                    .with("to", to.nodeId())
-                    .with("toAddress", Address.of(to)));
+        .thenApply(done ->
+            new Row()
+                .with("name", name)
+                .with("from", from.nodeId())
+                .with("fromAddress", Address.of(from))
+                .with("to", to.nodeId())
+                .with("toAddress", Address.of(to)));
   }
 
   /** A word stands for a number only if no group has it as its name. */
@@ -112,11 +110,10 @@ final class CatalogEffects {
     Optional<Layout.Group> found =
         layout
             .group(word)
-            .or(
-                () ->
-                    layout.groups().stream()
-                        .filter(group -> word.equals(Integer.toString(group.id())))
-                        .findFirst());
+            .or(() ->
+                layout.groups().stream()
+                    .filter(group -> word.equals(Integer.toString(group.id())))
+                    .findFirst());
     if (found.isPresent() && found.get().id() == Catalog.GROUP) {
       throw new NodeException(
           Status.CONFLICT,

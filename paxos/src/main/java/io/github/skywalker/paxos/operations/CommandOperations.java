@@ -48,13 +48,12 @@ final class CommandOperations {
             .takes(GROUP, Parameter.INSTANCE, COMMAND)
             .refusesShards("each shard has its own log. \"failed-command\" names the shard")
             .saving()
-            .shows(
-                (request, rows) ->
-                    Views.sentences(
-                        rows.get(0).has("file")
-                            ? "{file} has the {bytes} bytes of the command."
-                            : "The {bytes} bytes of the command, in Base64: {base64}",
-                        rows)),
+            .shows((request, rows) ->
+                Views.sentences(
+                    rows.get(0).has("file")
+                        ? "{file} has the {bytes} bytes of the command."
+                        : "The {bytes} bytes of the command, in Base64: {base64}",
+                    rows)),
         new Operation(
                 "skip-command",
                 false,
@@ -76,12 +75,11 @@ final class CommandOperations {
                 "No replica of group {group} will ever execute command {command} of instance"
                     + " {instance}. All other commands will be executed. Each replica will discard"
                     + " the state of its machines, and build it from a checkpoint and the log.")
-            .shows(
-                (request, rows) ->
-                    Views.ifOk(
-                        rows,
-                        "The command is skipped. A managed group continues by itself. For a static"
-                            + " group, restart its nodes, one after the other."))
+            .shows((request, rows) ->
+                Views.ifOk(
+                    rows,
+                    "The command is skipped. A managed group continues by itself. For a static"
+                        + " group, restart its nodes, one after the other."))
             .complains((request, rows) -> Views.refusals(rows, "The command is not skipped")));
   }
 
@@ -122,13 +120,12 @@ final class CommandOperations {
         .filter(each -> found.instance() == instance && each.number() == request.number(COMMAND))
         .findFirst()
         .map(each -> row(each).with("base64", Base64.getEncoder().encodeToString(each.copyValue())))
-        .orElseThrow(
-            () ->
-                new NodeException(
-                    Status.CONFLICT,
-                    "This is not the failed command. \"failed-command "
-                        + found.group()
-                        + "\" prints its instance and number"));
+        .orElseThrow(() ->
+            new NodeException(
+                Status.CONFLICT,
+                "This is not the failed command. \"failed-command "
+                    + found.group()
+                    + "\" prints its instance and number"));
   }
 
   private static String describe(List<Row> rows) {

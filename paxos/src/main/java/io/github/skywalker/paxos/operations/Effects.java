@@ -45,12 +45,11 @@ final class Effects {
       rows.add(
           node.control()
               .report(member.nodeId(), ClusterControl.GroupSelection.NONE)
-              .handle(
-                  (report, failure) ->
-                      failure == null
-                          ? add(row, report)
-                          : row.with("state", "MISSING")
-                              .with("problem", List.of(Request.reason(failure)))));
+              .handle((report, failure) ->
+                  failure == null
+                      ? add(row, report)
+                      : row.with("state", "MISSING")
+                          .with("problem", List.of(Request.reason(failure)))));
     }
     return all(rows);
   }
@@ -147,11 +146,10 @@ final class Effects {
   private static Row addFetch(Row row, GroupReport report) {
     report
         .fetching()
-        .ifPresent(
-            fetching ->
-                row.with("fetchingFrom", fetching.fromNode())
-                    .with("fetchedBytes", fetching.doneBytes())
-                    .with("totalBytes", fetching.totalBytes()));
+        .ifPresent(fetching ->
+            row.with("fetchingFrom", fetching.fromNode())
+                .with("fetchedBytes", fetching.doneBytes())
+                .with("totalBytes", fetching.totalBytes()));
     return row;
   }
 
@@ -166,11 +164,10 @@ final class Effects {
     Row row = new Row().with("group", group);
     LocalReplica.of(node, group)
         .master()
-        .ifPresent(
-            master ->
-                row.with("master", master.member().nodeId())
-                    .with("address", master.member())
-                    .with("version", master.version()));
+        .ifPresent(master ->
+            row.with("master", master.member().nodeId())
+                .with("address", master.member())
+                .with("version", master.version()));
     return row;
   }
 
@@ -197,13 +194,12 @@ final class Effects {
   static CompletableFuture<List<Row>> canStop(Node node, int id) {
     return node.control()
         .checkStop(id)
-        .thenApply(
-            check ->
-                List.of(
-                    new Row()
-                        .with("node", id)
-                        .with("safe", check.isSafe())
-                        .with("obstacle", check.obstacles())));
+        .thenApply(check ->
+            List.of(
+                new Row()
+                    .with("node", id)
+                    .with("safe", check.isSafe())
+                    .with("obstacle", check.obstacles())));
   }
 
   /* Changes. */
@@ -212,20 +208,19 @@ final class Effects {
   static CompletableFuture<List<Row>> changeMembers(Node node, MembershipChange change) {
     return node.control()
         .changeEverywhere(change)
-        .thenCompose(
-            results -> {
-              List<Row> rows = changes(results, Row::new);
-              if (LayoutRows.catalogOf(node).isEmpty()) {
-                return CompletableFuture.completedFuture(rows);
-              }
-              if (rows.isEmpty()) {
-                return ManagedMembers.change(CatalogEffects.joinedCatalog(node), change);
-              }
-              String note =
-                  "This concerns only the static groups. The cluster chooses the members of managed"
-                      + " groups itself: start a node to add it, and use \"drain\" to remove one.";
-              return CompletableFuture.completedFuture(withNotes(rows, List.of(note)));
-            });
+        .thenCompose(results -> {
+          List<Row> rows = changes(results, Row::new);
+          if (LayoutRows.catalogOf(node).isEmpty()) {
+            return CompletableFuture.completedFuture(rows);
+          }
+          if (rows.isEmpty()) {
+            return ManagedMembers.change(CatalogEffects.joinedCatalog(node), change);
+          }
+          String note =
+              "This concerns only the static groups. The cluster chooses the members of managed"
+                  + " groups itself: start a node to add it, and use \"drain\" to remove one.";
+          return CompletableFuture.completedFuture(withNotes(rows, List.of(note)));
+        });
   }
 
   static CompletableFuture<List<Row>> checkpoints(Node node, Request request) {
@@ -236,11 +231,10 @@ final class Effects {
           node.control()
               .local()
               .checkpoint(group)
-              .handle(
-                  (instance, failure) ->
-                      failure == null
-                          ? row.with("checkpoint", instance)
-                          : row.with("failed", Request.reason(failure))));
+              .handle((instance, failure) ->
+                  failure == null
+                      ? row.with("checkpoint", instance)
+                      : row.with("failed", Request.reason(failure))));
     }
     return all(rows);
   }
@@ -274,11 +268,10 @@ final class Effects {
     return node.control()
         .local()
         .updateAddresses()
-        .thenApply(
-            results ->
-                changes(results, () -> of(node)).stream()
-                    .map(row -> row.with("member", fullMembers(node, row, isWitness)))
-                    .toList());
+        .thenApply(results ->
+            changes(results, () -> of(node)).stream()
+                .map(row -> row.with("member", fullMembers(node, row, isWitness)))
+                .toList());
   }
 
   private static List<Member> fullMembers(Node node, Row group, IntPredicate isWitness) {
@@ -290,15 +283,14 @@ final class Effects {
   /** Returns a row for the membership change in each group. A missing version is 0. */
   static List<Row> changes(SortedMap<Integer, ControlResult> results, Supplier<Row> start) {
     List<Row> rows = new ArrayList<>();
-    results.forEach(
-        (group, result) ->
-            rows.add(
-                start
-                    .get()
-                    .with("group", group)
-                    .with("status", result.status())
-                    .with("version", result.membershipVersion().orElse(0))
-                    .with("detail", result.detail())));
+    results.forEach((group, result) ->
+        rows.add(
+            start
+                .get()
+                .with("group", group)
+                .with("status", result.status())
+                .with("version", result.membershipVersion().orElse(0))
+                .with("detail", result.detail())));
     return rows;
   }
 
@@ -307,10 +299,8 @@ final class Effects {
       Collection<Integer> groups, IntFunction<CompletableFuture<ControlResult>> call) {
     return all(
         groups.stream()
-            .map(
-                group ->
-                    call.apply(group)
-                        .thenApply(result -> add(new Row().with("group", group), result)))
+            .map(group ->
+                call.apply(group).thenApply(result -> add(new Row().with("group", group), result)))
             .toList());
   }
 

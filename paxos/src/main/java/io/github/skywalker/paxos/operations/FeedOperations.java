@@ -75,19 +75,17 @@ final class FeedOperations {
             .with("events", newest - oldest)
             .with("bytes", feed.bytes()));
     feed.consumers()
-        .forEach(
-            (name, position) ->
-                rows.add(
-                    row(name, position)
-                        .with("lag", newest - position.number())
-                        .with("deleted", Math.max(0, oldest - position.number()))));
+        .forEach((name, position) ->
+            rows.add(
+                row(name, position)
+                    .with("lag", newest - position.number())
+                    .with("deleted", Math.max(0, oldest - position.number()))));
     feed.unanswered()
-        .forEach(
-            (target, messages) ->
-                rows.add(
-                    new Row()
-                        .with("target", UNPRINTABLE.matcher(target).replaceAll("?"))
-                        .with("unanswered", messages)));
+        .forEach((target, messages) ->
+            rows.add(
+                new Row()
+                    .with("target", UNPRINTABLE.matcher(target).replaceAll("?"))
+                    .with("unanswered", messages)));
     return rows;
   }
 
@@ -129,11 +127,10 @@ final class FeedOperations {
   private static CompletableFuture<List<Row>> trim(Node node, Request request) {
     GroupFeed feed = Operations.feedOf(node, request.text(NAMED_GROUP));
     return feed.status()
-        .thenCompose(
-            before ->
-                feed.trim(before.newest())
-                    .thenCompose(done -> feed.status())
-                    .thenApply(after -> List.of(trimmed(before, after))));
+        .thenCompose(before ->
+            feed.trim(before.newest())
+                .thenCompose(done -> feed.status())
+                .thenApply(after -> List.of(trimmed(before, after))));
   }
 
   private static Row trimmed(FeedStatus before, FeedStatus after) {
@@ -150,15 +147,14 @@ final class FeedOperations {
     GroupFeed feed = Operations.feedOf(node, request.text(NAMED_GROUP));
     String name = request.text(CONSUMER);
     return feed.status()
-        .thenCompose(
-            status -> {
-              FeedPosition position = status.consumers().get(name);
-              if (position == null) {
-                throw new NodeException(
-                    Status.CONFLICT,
-                    "The group has no consumer \"" + name + "\". \"feed\" lists its consumers");
-              }
-              return feed.removeConsumer(name).thenApply(done -> List.of(row(name, position)));
-            });
+        .thenCompose(status -> {
+          FeedPosition position = status.consumers().get(name);
+          if (position == null) {
+            throw new NodeException(
+                Status.CONFLICT,
+                "The group has no consumer \"" + name + "\". \"feed\" lists its consumers");
+          }
+          return feed.removeConsumer(name).thenApply(done -> List.of(row(name, position)));
+        });
   }
 }

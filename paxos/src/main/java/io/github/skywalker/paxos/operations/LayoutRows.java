@@ -98,11 +98,10 @@ public final class LayoutRows {
     for (Layout.Group group : layout.groups()) {
       group
           .move()
-          .ifPresent(
-              move -> {
-                of.apply(move.to()).arriving++;
-                of.apply(move.from()).leaving++;
-              });
+          .ifPresent(move -> {
+            of.apply(move.to()).arriving++;
+            of.apply(move.from()).leaving++;
+          });
       long staying =
           group.replicas().stream().filter(replica -> isActive(replica.nodeId())).count();
       boolean isUnmovable =
@@ -148,12 +147,11 @@ public final class LayoutRows {
             .with("arriving", counts.arriving)
             .with("leaving", counts.leaving);
     host.volume()
-        .ifPresent(
-            volume ->
-                row.with("groupBytes", volume.groupBytes())
-                    .with("freeBytes", volume.freeBytes())
-                    .with("capacityBytes", volume.capacityBytes())
-                    .with("fillingUp", volume.isFillingUp()));
+        .ifPresent(volume ->
+            row.with("groupBytes", volume.groupBytes())
+                .with("freeBytes", volume.freeBytes())
+                .with("capacityBytes", volume.capacityBytes())
+                .with("fillingUp", volume.isFillingUp()));
     if (host.state() == Layout.State.ACTIVE || host.replicas() == 0) {
       return row;
     }
@@ -188,12 +186,11 @@ public final class LayoutRows {
     String part = search.strip().toLowerCase(Locale.ROOT);
     return layout.groups().stream()
         .filter(group -> !onlyLacking || group.lacksReplicas())
-        .filter(
-            group ->
-                group.name().toLowerCase(Locale.ROOT).contains(part)
-                    || (group.id() == Catalog.GROUP
-                        && List.of("catalog", Labels.CATALOG_NAME).contains(part))
-                    || part.equals(Integer.toString(group.id())));
+        .filter(group ->
+            group.name().toLowerCase(Locale.ROOT).contains(part)
+                || (group.id() == Catalog.GROUP
+                    && List.of("catalog", Labels.CATALOG_NAME).contains(part))
+                || part.equals(Integer.toString(group.id())));
   }
 
   /** Returns the row of a group. Its lists have an element for each member, ordered by zone. */

@@ -44,10 +44,9 @@ public final class Names {
   private static void requireShardsAllowed(Operation operation, Node node, String word) {
     if (operation.shardUse() == ShardUse.REFUSED) {
       ShardRequests.refusal(node, word, '"' + operation.name() + '"', operation.whyOneGroup())
-          .ifPresent(
-              refusal -> {
-                throw refusal;
-              });
+          .ifPresent(refusal -> {
+            throw refusal;
+          });
     }
   }
 
@@ -65,16 +64,15 @@ public final class Names {
         .map(Layout.Group::id)
         .or(() -> catalog.filter(all -> word.equals(Labels.CATALOG_NAME)).map(all -> Catalog.GROUP))
         .or(() -> isNumber ? Optional.ofNullable(id) : Optional.empty())
-        .orElseThrow(
-            () ->
-                new NodeException(
-                    Status.INVALID_NODE,
-                    "There is no group \""
-                        + word
-                        + "\". "
-                        + (catalog.isPresent()
-                            ? "\"placement\" lists the groups"
-                            : "Static groups have numbers, which \"groups\" lists")));
+        .orElseThrow(() ->
+            new NodeException(
+                Status.INVALID_NODE,
+                "There is no group \""
+                    + word
+                    + "\". "
+                    + (catalog.isPresent()
+                        ? "\"placement\" lists the groups"
+                        : "Static groups have numbers, which \"groups\" lists")));
   }
 
   /**

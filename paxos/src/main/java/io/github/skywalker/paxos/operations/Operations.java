@@ -100,11 +100,9 @@ public final class Operations {
                 true,
                 "Prints the state of each node; fails unless all can serve all their groups.",
                 (node, request) -> Effects.status(node))
-            .shows(
-                (request, rows) ->
-                    Views.withProblems(
-                            rows, "node", "address", "state", "version", "groups", "masters")
-                        + Views.notes(rows))
+            .shows((request, rows) ->
+                Views.withProblems(rows, "node", "address", "state", "version", "groups", "masters")
+                    + Views.notes(rows))
             .succeedsIf(report -> report.all(row -> row.is("state", "READY"))),
         reads(
                 "health",
@@ -192,10 +190,9 @@ public final class Operations {
             .runsOn(EACH_NODE)
             .shows("node", "group", "status", "version", "detail")
             .complains((request, rows) -> Views.unasked(rows))
-            .succeedsIf(
-                report ->
-                    report.rows().stream().allMatch(Operation::isOk)
-                        && Views.unaskedMembers(report.rows()).isEmpty()));
+            .succeedsIf(report ->
+                report.rows().stream().allMatch(Operation::isOk)
+                    && Views.unaskedMembers(report.rows()).isEmpty()));
   }
 
   private static List<Operation> masters() {
@@ -217,9 +214,8 @@ public final class Operations {
                 "each shard has its own members. \"prefer-zone\" moves the masters of all")
             .shows(
                 (request, rows) -> Views.movedMaster(rows, request.text(ID), request.text(GROUP)))
-            .complains(
-                (request, rows) ->
-                    Views.refusals(rows, "Group " + request.text(GROUP) + " keeps its master")),
+            .complains((request, rows) ->
+                Views.refusals(rows, "Group " + request.text(GROUP) + " keeps its master")),
         changes(
                 "retire-master",
                 "Makes the master of a group hand over to another member.",
@@ -237,9 +233,8 @@ public final class Operations {
                         .shareMasters()
                         .thenApply(result -> List.of(Effects.add(new Row(), result))))
             .formerly("balance")
-            .shows(
-                (request, rows) ->
-                    Views.ifOk(rows, "The nodes share the masters evenly during the next seconds."))
+            .shows((request, rows) ->
+                Views.ifOk(rows, "The nodes share the masters evenly during the next seconds."))
             .complains((request, rows) -> Views.refusals(rows, "Not all nodes have begun")));
   }
 
@@ -291,11 +286,10 @@ public final class Operations {
                 "Sets the time of groups to the clocks, after the clocks were wrong.",
                 (node, request) ->
                     Effects.inGroups(request.groupsOf(node), node.control()::resetTime)
-                        .thenApply(
-                            rows ->
-                                request.arguments().isEmpty()
-                                    ? CatalogEffects.notingOwnGroups(node, rows)
-                                    : rows))
+                        .thenApply(rows ->
+                            request.arguments().isEmpty()
+                                ? CatalogEffects.notingOwnGroups(node, rows)
+                                : rows))
             .onFullNodes()
             .takes(ANY_GROUP)
             .withShards(ShardUse.EACH)
@@ -411,10 +405,8 @@ public final class Operations {
                 (catalog, request) ->
                     catalog
                         .setReplicas(request.text(NAME), request.number(REPLICAS))
-                        .thenApply(
-                            done ->
-                                CatalogEffects.named(request)
-                                    .with("wanted", request.number(REPLICAS))))
+                        .thenApply(done ->
+                            CatalogEffects.named(request).with("wanted", request.number(REPLICAS))))
             .says(
                 "The number of replicas of group \"{name}\" is set to {wanted}. \"placement\" shows"
                     + " the present ones.")
@@ -431,9 +423,8 @@ public final class Operations {
                 (catalog, request) ->
                     catalog
                         .adoptGroup(request.number(GROUP), request.text(NAME), request.text(TYPE))
-                        .thenApply(
-                            done ->
-                                CatalogEffects.named(request).with("group", request.number(GROUP))))
+                        .thenApply(done ->
+                            CatalogEffects.named(request).with("group", request.number(GROUP))))
             .says("Group {group} is managed, and has the name \"{name}\".")
             .takes(GROUP, NAME, TYPE)
             .refusesShards("it converts a static group, and shards are managed"),
@@ -553,11 +544,8 @@ public final class Operations {
             (node, request) ->
                 Effects.inGroups(
                         request.groupsOf(node), group -> call.apply(node.control().local(), group))
-                    .thenApply(
-                        rows ->
-                            rows.stream()
-                                .map(row -> row.with("node", node.self().nodeId()))
-                                .toList()))
+                    .thenApply(rows ->
+                        rows.stream().map(row -> row.with("node", node.self().nodeId())).toList()))
         .onFullNodes()
         .takes(ANY_GROUP)
         .withShards(ShardUse.ON_EACH_NODE)

@@ -134,27 +134,24 @@ public record Request(Operation operation, List<String> arguments, int node) {
     if (operation.isReadOnly()) {
       return rows;
     }
-    return rows.whenComplete(
-        (done, failure) -> {
-          String line = String.join(" ", operation.name(), Names.words(this, host)).strip();
-          log.info(
-              "Node {}: an operator has requested \"{}\": {}",
-              Names.of(host),
-              line,
-              failure != null
-                  ? reason(failure)
-                  : done.stream().allMatch(Operation::isOk) ? "done" : "refused");
-        });
+    return rows.whenComplete((done, failure) -> {
+      String line = String.join(" ", operation.name(), Names.words(this, host)).strip();
+      log.info(
+          "Node {}: an operator has requested \"{}\": {}",
+          Names.of(host),
+          line,
+          failure != null
+              ? reason(failure)
+              : done.stream().allMatch(Operation::isOk) ? "done" : "refused");
+    });
   }
 
   /** Runs the operation on the nodes that it concerns, and reaches them through one node. */
   public CompletableFuture<Report> runThrough(Node door) {
     return completedFuture(this)
-        .thenCompose(
-            request ->
-                ShardRequests.forEach(
-                        request, door, (one, shard) -> one.pass(door, Optional.of(shard)))
-                    .orElseGet(() -> request.resolveAndPass(door)))
+        .thenCompose(request ->
+            ShardRequests.forEach(request, door, (one, shard) -> one.pass(door, Optional.of(shard)))
+                .orElseGet(() -> request.resolveAndPass(door)))
         .thenApply(report -> RowLabels.add(report, operation, Names.labelsOf(door)));
   }
 
@@ -187,17 +184,14 @@ public record Request(Operation operation, List<String> arguments, int node) {
       answers.add(
           runAt(door, each.nodeId())
               .thenApply(Report::of)
-              .exceptionally(
-                  failure ->
-                      new Report(
-                          List.of(), List.of(each + " gives no result: " + reason(failure)))));
+              .exceptionally(failure ->
+                  new Report(List.of(), List.of(each + " gives no result: " + reason(failure)))));
     }
     return Effects.all(answers)
-        .thenApply(
-            all ->
-                new Report(
-                    all.stream().flatMap(one -> one.rows().stream()).toList(),
-                    all.stream().flatMap(one -> one.missing().stream()).toList()));
+        .thenApply(all ->
+            new Report(
+                all.stream().flatMap(one -> one.rows().stream()).toList(),
+                all.stream().flatMap(one -> one.missing().stream()).toList()));
   }
 
   private CompletableFuture<Integer> chooseNode(Node door, Optional<Layout.Group> managed) {

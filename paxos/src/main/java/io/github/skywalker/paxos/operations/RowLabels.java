@@ -67,16 +67,15 @@ final class RowLabels {
     }
     plain
         .fields()
-        .forEach(
-            (field, value) -> {
-              if (NODES.contains(field)) {
-                List<String> labeled =
-                    plain.all(field).stream().map(word -> addressOf(word, labels)).toList();
-                if (!labeled.equals(plain.all(field))) {
-                  row.with(field + ADDRESS, value instanceof List ? labeled : labeled.get(0));
-                }
-              }
-            });
+        .forEach((field, value) -> {
+          if (NODES.contains(field)) {
+            List<String> labeled =
+                plain.all(field).stream().map(word -> addressOf(word, labels)).toList();
+            if (!labeled.equals(plain.all(field))) {
+              row.with(field + ADDRESS, value instanceof List ? labeled : labeled.get(0));
+            }
+          }
+        });
     return row;
   }
 

@@ -41,14 +41,13 @@ final class ShardRequests {
     return named(node, word).stream()
         .findFirst()
         .flatMap(first -> node.control().catalog().nameOf(first))
-        .map(
-            example ->
-                new NodeException(
-                    Status.CONFLICT,
-                    String.format(
-                        "\"%s\" is the name of shards, and %s needs a single one, such as \"%s\":"
-                            + " %s",
-                        word, call, example, because)));
+        .map(example ->
+            new NodeException(
+                Status.CONFLICT,
+                String.format(
+                    "\"%s\" is the name of shards, and %s needs a single one, such as \"%s\":"
+                        + " %s",
+                    word, call, example, because)));
   }
 
   /**
@@ -79,12 +78,11 @@ final class ShardRequests {
           CompletableFuture.completedFuture(forShard(request, shard))
               .thenCompose(one -> run.apply(one, shard))
               .thenApply(report -> new Answer(shard.name(), report, Optional.empty()))
-              .exceptionally(
-                  failure ->
-                      new Answer(
-                          shard.name(),
-                          Report.of(List.of()),
-                          Optional.of(ControlResult.ofFailure(failure)))));
+              .exceptionally(failure ->
+                  new Answer(
+                      shard.name(),
+                      Report.of(List.of()),
+                      Optional.of(ControlResult.ofFailure(failure)))));
     }
     return Optional.of(Effects.all(answers).thenApply(all -> combine(request, all)));
   }

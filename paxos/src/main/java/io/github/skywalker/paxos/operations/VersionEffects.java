@@ -46,15 +46,14 @@ final class VersionEffects {
   private static List<Row> rowsOf(Node node, int group) {
     int self = node.self().nodeId();
     return node.control().versions(group).stream()
-        .map(
-            machine ->
-                new Row()
-                    .with("group", group)
-                    .with("machine", machine.machineId())
-                    .with("node", self)
-                    .with("nodeVersion", machine.nodeVersions().getOrDefault(self, 0))
-                    .with("groupVersion", machine.groupVersion())
-                    .with("obstacle", machine.obstacle()))
+        .map(machine ->
+            new Row()
+                .with("group", group)
+                .with("machine", machine.machineId())
+                .with("node", self)
+                .with("nodeVersion", machine.nodeVersions().getOrDefault(self, 0))
+                .with("groupVersion", machine.groupVersion())
+                .with("obstacle", machine.obstacle()))
         .toList();
   }
 

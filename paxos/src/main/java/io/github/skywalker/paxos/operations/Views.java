@@ -128,13 +128,12 @@ final class Views {
   /** Returns a line for each row, in which its values replace the names of fields in braces. */
   static String sentences(String pattern, List<Row> rows) {
     return rows.stream()
-        .map(
-            row ->
-                FIELD
-                        .matcher(pattern)
-                        .replaceAll(
-                            field -> Matcher.quoteReplacement(RowLabels.word(row, field.group(1))))
-                    + "\n")
+        .map(row ->
+            FIELD
+                    .matcher(pattern)
+                    .replaceAll(
+                        field -> Matcher.quoteReplacement(RowLabels.word(row, field.group(1))))
+                + "\n")
         .collect(Collectors.joining());
   }
 

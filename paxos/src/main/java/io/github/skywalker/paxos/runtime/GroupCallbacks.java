@@ -18,15 +18,14 @@ final class GroupCallbacks implements SerialExecutor {
 
   @Override
   public void execute(Runnable task) {
-    inOrder.execute(
-        () -> {
-          running = Thread.currentThread();
-          try {
-            task.run();
-          } finally {
-            running = null;
-          }
-        });
+    inOrder.execute(() -> {
+      running = Thread.currentThread();
+      try {
+        task.run();
+      } finally {
+        running = null;
+      }
+    });
   }
 
   @Override

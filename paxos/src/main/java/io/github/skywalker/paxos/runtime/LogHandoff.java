@@ -51,11 +51,10 @@ public final class LogHandoff {
     writer.gather(records, completion);
     gathered++;
     if (gathered == 1) {
-      loop.execute(
-          () -> {
-            gathered = 0;
-            writer.wake();
-          });
+      loop.execute(() -> {
+        gathered = 0;
+        writer.wake();
+      });
     } else if (gathered % MAX_GATHERED == 0) {
       writer.wake();
     }

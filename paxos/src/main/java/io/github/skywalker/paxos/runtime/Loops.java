@@ -330,21 +330,20 @@ public final class Loops implements AutoCloseable {
   public <T extends @Nullable Object> CompletableFuture<T> report(CompletableFuture<T> result) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     var unused =
-        result.whenComplete(
-            (value, failure) -> {
-              if (failure == null) {
-                callbacks().execute(() -> answer.complete(value));
-                return;
-              }
-              Throwable cause =
-                  failure instanceof CompletionException
-                      ? Objects.requireNonNullElse(failure.getCause(), failure)
-                      : failure;
-              NodeException why =
-                  new NodeException(Status.INVALID_NODE, ExceptionText.rawMessage(cause));
-              why.initCause(cause);
-              callbacks().execute(() -> answer.completeExceptionally(why));
-            });
+        result.whenComplete((value, failure) -> {
+          if (failure == null) {
+            callbacks().execute(() -> answer.complete(value));
+            return;
+          }
+          Throwable cause =
+              failure instanceof CompletionException
+                  ? Objects.requireNonNullElse(failure.getCause(), failure)
+                  : failure;
+          NodeException why =
+              new NodeException(Status.INVALID_NODE, ExceptionText.rawMessage(cause));
+          why.initCause(cause);
+          callbacks().execute(() -> answer.completeExceptionally(why));
+        });
     return answer;
   }
 

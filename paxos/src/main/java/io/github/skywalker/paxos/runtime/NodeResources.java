@@ -123,13 +123,12 @@ public record NodeResources(
   /** Closes the log. The future also completes if that fails; the failure is logged. */
   public CompletableFuture<Void> closeLog() {
     CompletableFuture<Void> closed = new CompletableFuture<>();
-    writer.close(
-        failed -> {
-          if (failed != null) {
-            log.warn("The log could not be closed properly: {}", ExceptionText.rawMessage(failed));
-          }
-          closed.complete(null);
-        });
+    writer.close(failed -> {
+      if (failed != null) {
+        log.warn("The log could not be closed properly: {}", ExceptionText.rawMessage(failed));
+      }
+      closed.complete(null);
+    });
     return closed;
   }
 

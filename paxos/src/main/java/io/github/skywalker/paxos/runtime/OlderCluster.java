@@ -118,12 +118,11 @@ public final class OlderCluster implements Admission, Network.Receiver {
       var unused =
           network
               .visit(address, NodeCard.getDefaultInstance())
-              .thenAccept(
-                  answer -> {
-                    if (answer.getClusterId().equals(cluster)) {
-                      first.complete(new Running(address.toString(), answer.getFormat()));
-                    }
-                  });
+              .thenAccept(answer -> {
+                if (answer.getClusterId().equals(cluster)) {
+                  first.complete(new Running(address.toString(), answer.getFormat()));
+                }
+              });
     }
   }
 

@@ -79,9 +79,8 @@ public final class SimulatedNode {
     @Override
     default BoundAddress bind(RunLoop loop, NodeOptions options) {
       SimulatedAddress address =
-          new SimulatedAddress(
-              (dataId, boot, admission, receiver) ->
-                  network(options.self(), dataId, boot, admission, receiver));
+          new SimulatedAddress((dataId, boot, admission, receiver) ->
+              network(options.self(), dataId, boot, admission, receiver));
       return FlowControl.over(address, loop, clock(), options);
     }
   }

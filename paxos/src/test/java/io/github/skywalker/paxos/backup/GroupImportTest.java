@@ -247,15 +247,14 @@ class GroupImportTest extends ImportFixture {
         group ->
             group
                 .beginsFromState(true)
-                .machine(
-                    () ->
-                        new Counter() {
-                          @Override
-                          public void restore(long instance, Path from) throws IOException {
-                            assertArrayEquals(large, Files.readAllBytes(from.resolve("large")));
-                            super.restore(instance, from);
-                          }
-                        });
+                .machine(() ->
+                    new Counter() {
+                      @Override
+                      public void restore(long instance, Path from) throws IOException {
+                        assertArrayEquals(large, Files.readAllBytes(from.resolve("large")));
+                        super.restore(instance, from);
+                      }
+                    });
 
     GroupImport.of(startStatics(1, 2, 3), state).createStaticGroup(0);
 

@@ -117,11 +117,10 @@ final class ManagedBackupTest {
     Layout layout = restored.awaitSettled(3, all -> all.groups().size() == 5);
     assertEquals(whole.clusterId(), layout.clusterId());
     assertNotEquals(formerId, layout.clusterId());
-    ids.forEach(
-        (name, group) -> {
-          assertEquals(group, restored.catalog(3).findGroup(name).join());
-          append(restored.node(3), group, "new");
-        });
+    ids.forEach((name, group) -> {
+      assertEquals(group, restored.catalog(3).findGroup(name).join());
+      append(restored.node(3), group, "new");
+    });
     assertTrue(restored.catalog(0).createGroup("later", TYPE, 3).join() > deleted);
 
     restored.close();
@@ -168,14 +167,13 @@ final class ManagedBackupTest {
     AtomicBoolean isDisturbed = new AtomicBoolean();
     BackupManifest manifest =
         ClusterBackup.of(cluster.node(door))
-            .onProgress(
-                progress -> {
-                  if (progress.bytes() > large.length() && !isDisturbed.getAndSet(true)) {
-                    cluster.catalog(door).deleteGroup("deleted").join();
-                    cluster.catalog(door).drain(host).join();
-                    Wait.seconds(30).until(() -> !source.groups().contains(moved));
-                  }
-                })
+            .onProgress(progress -> {
+              if (progress.bytes() > large.length() && !isDisturbed.getAndSet(true)) {
+                cluster.catalog(door).deleteGroup("deleted").join();
+                cluster.catalog(door).drain(host).join();
+                Wait.seconds(30).until(() -> !source.groups().contains(moved));
+              }
+            })
             .writeTo(backup);
     assertTrue(isDisturbed.get());
     assertEquals(3, manifest.groups().size());

@@ -107,10 +107,9 @@ final class ManagedRecoveryTest {
 
     cluster.stop(other);
     Wait.seconds(30)
-        .until(
-            () ->
-                cluster.catalog(lost).outages().join().stream()
-                    .anyMatch(outage -> outage.group() == single));
+        .until(() ->
+            cluster.catalog(lost).outages().join().stream()
+                .anyMatch(outage -> outage.group() == single));
     assertRefused("no running node has", () -> cluster.catalog(lost).recoverGroup(single).join());
   }
 
@@ -132,10 +131,9 @@ final class ManagedRecoveryTest {
 
     // Until the first heartbeat after the restart, the former replica counts as a vote.
     Wait.seconds(30)
-        .untilAsserted(
-            () ->
-                assertRefused(
-                    "has not opened", () -> cluster.catalog(asked).recoverGroup(pair).join()));
+        .untilAsserted(() ->
+            assertRefused(
+                "has not opened", () -> cluster.catalog(asked).recoverGroup(pair).join()));
   }
 
   private Path export(int place) throws IOException {
@@ -221,10 +219,9 @@ final class ManagedRecoveryTest {
     assertEquals("living", valuesOf(node, "living"));
 
     Wait.seconds(30)
-        .until(
-            () ->
-                catalog.outages().join().stream()
-                    .anyMatch(outage -> outage.group() == wide && outage.survivor() != 0));
+        .until(() ->
+            catalog.outages().join().stream()
+                .anyMatch(outage -> outage.group() == wide && outage.survivor() != 0));
     cluster.awaitLayout(
         remaining.get(0),
         layout ->

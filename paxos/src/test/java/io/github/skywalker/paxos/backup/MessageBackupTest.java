@@ -140,10 +140,9 @@ final class MessageBackupTest {
 
   private static boolean isDelivery(Envelope message) {
     return message.getRequests().getRequestsList().stream()
-        .anyMatch(
-            request ->
-                request.getKind() == GroupRequest.Kind.FEED_CALL
-                    && request.getValue().byteAt(0) >> 3 == MessageCall.DELIVER_FIELD_NUMBER);
+        .anyMatch(request ->
+            request.getKind() == GroupRequest.Kind.FEED_CALL
+                && request.getValue().byteAt(0) >> 3 == MessageCall.DELIVER_FIELD_NUMBER);
   }
 
   private Catalog catalog() {
@@ -365,11 +364,10 @@ final class MessageBackupTest {
           Wait.seconds(300).until(() -> TestBed.current().clock().nanos() > expiry);
           long newer = node.control().local().checkpoint(id).join();
           Wait.seconds(30)
-              .until(
-                  () ->
-                      LocalReplica.of(node, id).report().chosenUpTo()
-                              - LocalReplica.of(node, id).report().logInstances()
-                          >= newer);
+              .until(() ->
+                  LocalReplica.of(node, id).report().chosenUpTo()
+                          - LocalReplica.of(node, id).report().logInstances()
+                      >= newer);
           tell(node, "a", "flow b");
         };
     backUpAndRestore(source);
@@ -460,10 +458,9 @@ final class MessageBackupTest {
     cluster.stop(members.get(2));
     cluster.start(members.get(0));
     Wait.seconds(45)
-        .until(
-            () ->
-                catalog().outages().exceptionally(noMajority -> List.of()).join().stream()
-                    .anyMatch(outage -> outage.survivor() == cluster.id(members.get(0))));
+        .until(() ->
+            catalog().outages().exceptionally(noMajority -> List.of()).join().stream()
+                .anyMatch(outage -> outage.survivor() == cluster.id(members.get(0))));
 
     // The waiting message stays until the restore, which must still know its former sender.
     holdsMessages = true;

@@ -137,10 +137,9 @@ final class SkippedCommandTest {
     for (int place : places) {
       Node node = cluster.node(place);
       Wait.seconds(45)
-          .until(
-              () ->
-                  node.groups().contains(group)
-                      && LocalReplica.of(node, group).report().haltReason().isEmpty());
+          .until(() ->
+              node.groups().contains(group)
+                  && LocalReplica.of(node, group).report().haltReason().isEmpty());
       awaitValues(node, ReadConsistency.LOCAL, expected);
     }
   }

@@ -66,13 +66,12 @@ final class SurvivorTest {
   /** Waits until a node is master, and returns it. */
   private static int master(TestCluster cluster) {
     int[] master = new int[1];
-    await(
-        () -> {
-          for (int node = 1; node <= 3; node++) {
-            master[0] = LocalReplica.of(cluster.node(node), 0).isMaster() ? node : master[0];
-          }
-          return master[0] > 0;
-        });
+    await(() -> {
+      for (int node = 1; node <= 3; node++) {
+        master[0] = LocalReplica.of(cluster.node(node), 0).isMaster() ? node : master[0];
+      }
+      return master[0] > 0;
+    });
     return master[0];
   }
 
@@ -88,10 +87,9 @@ final class SurvivorTest {
       former.node(3).control().local().checkpoint(0).get(30, TimeUnit.SECONDS);
       propose(former, "behind", 10);
       long version = LocalReplica.of(former.node(2), 0).master().orElseThrow().version();
-      await(
-          () ->
-              former.node(master(former)).control().local().retireMaster(0).join().status()
-                  == Status.OK);
+      await(() ->
+          former.node(master(former)).control().local().retireMaster(0).join().status()
+              == Status.OK);
       await(() -> LocalReplica.of(former.node(2), 0).master().orElseThrow().version() > version);
       ProposeOptions old = ProposeOptions.DEFAULT.withMasterVersion(version);
       assertEquals(Status.CONFLICT, propose(former, "relied on a former mastership", old));

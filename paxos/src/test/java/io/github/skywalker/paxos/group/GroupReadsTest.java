@@ -279,11 +279,10 @@ class GroupReadsTest {
   void aSlowFunctionDoesNotFailAReadThatHasItsResult() {
     var quick = read(() -> 1L);
     var slow =
-        read(
-            () -> {
-              pass(LONG);
-              return 2L;
-            });
+        read(() -> {
+          pass(LONG);
+          return 2L;
+        });
     answer(asked());
     assertEquals(1L, quick.getNow(null));
     assertEquals(Status.TIMEOUT, failure(slow));
@@ -295,12 +294,11 @@ class GroupReadsTest {
     var quick = read(() -> 1L);
     List<Object> meanwhile = new ArrayList<>();
     var slow =
-        read(
-            () -> {
-              pass(Duration.ofNanos(GroupReads.SWEEP_NANOS));
-              meanwhile.addAll(List.of(quick.getNow(0L), reads.pending()));
-              return 2L;
-            });
+        read(() -> {
+          pass(Duration.ofNanos(GroupReads.SWEEP_NANOS));
+          meanwhile.addAll(List.of(quick.getNow(0L), reads.pending()));
+          return 2L;
+        });
     var last = read(() -> 3L);
     answer(asked());
     assertEquals(List.of(1L, 2), meanwhile);
@@ -312,10 +310,9 @@ class GroupReadsTest {
   void aFunctionThatThrowsFailsOnlyItsOwnRead() {
     var fault = new IllegalStateException();
     var failing =
-        read(
-            () -> {
-              throw fault;
-            });
+        read(() -> {
+          throw fault;
+        });
     var other = read(() -> 1L);
     answer(asked());
     assertEquals(fault, cause(failing));
@@ -327,11 +324,10 @@ class GroupReadsTest {
     var first = read();
     var second = read();
     var answeredMeanwhile =
-        first.thenApply(
-            instance -> {
-              run(callbacks);
-              return second.isDone();
-            });
+        first.thenApply(instance -> {
+          run(callbacks);
+          return second.isDone();
+        });
     answer(asked());
     assertTrue(answeredMeanwhile.getNow(false));
     assertEquals(0, reads.pending());

@@ -91,9 +91,8 @@ final class PeerEventsTest {
     }
     VirtualBed.pass(Duration.ofSeconds(1));
 
-    heard.forEach(
-        (group, beats) ->
-            assertEquals(group < PeerEvents.SLICE ? List.of(1, 2) : List.of(2), beats));
+    heard.forEach((group, beats) ->
+        assertEquals(group < PeerEvents.SLICE ? List.of(1, 2) : List.of(2), beats));
     assertEquals(1_000 / PeerEvents.SLICE + 2, Set.copyOf(wokenAt).size());
   }
 

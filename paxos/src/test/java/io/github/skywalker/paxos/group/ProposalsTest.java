@@ -145,11 +145,10 @@ final class ProposalsTest {
 
     output = null;
 
-    TestCluster.await(
-        () -> {
-          System.gc();
-          return kept.get() == null;
-        });
+    TestCluster.await(() -> {
+      System.gc();
+      return kept.get() == null;
+    });
     assertFalse(deferred.proposals.hasCallbacks());
   }
 
@@ -160,11 +159,10 @@ final class ProposalsTest {
     CountDownLatch released = new CountDownLatch(1);
     List<String> called = new CopyOnWriteArrayList<>();
     Caller blocked =
-        deferred.propose(
-            result -> {
-              inside.countDown();
-              Uninterruptibles.awaitUninterruptibly(released);
-            });
+        deferred.propose(result -> {
+          inside.countDown();
+          Uninterruptibles.awaitUninterruptibly(released);
+        });
     Caller behind = deferred.propose(result -> called.add("behind"));
     Caller later = deferred.propose(result -> called.add("later"));
     deferred.answer("", blocked, behind);
@@ -225,22 +223,21 @@ final class ProposalsTest {
     for (int user = 0; user < USERS; user++) {
       byte self = (byte) user;
       Thread thread =
-          new Thread(
-              () -> {
-                for (int i = 0; i < EACH; i++) {
-                  byte[] value = (" " + i).getBytes(StandardCharsets.US_ASCII);
-                  value[0] = self;
-                  proposals[0].propose(
-                      value,
-                      ProposeOptions.DEFAULT,
-                      result -> {
-                        if (result.status() == Status.OVERLOADED) {
-                          refused.incrementAndGet();
-                        }
-                        left.countDown();
-                      });
-                }
-              });
+          new Thread(() -> {
+            for (int i = 0; i < EACH; i++) {
+              byte[] value = (" " + i).getBytes(StandardCharsets.US_ASCII);
+              value[0] = self;
+              proposals[0].propose(
+                  value,
+                  ProposeOptions.DEFAULT,
+                  result -> {
+                    if (result.status() == Status.OVERLOADED) {
+                      refused.incrementAndGet();
+                    }
+                    left.countDown();
+                  });
+            }
+          });
       thread.start();
       users.add(thread);
     }

@@ -163,11 +163,8 @@ final class CheckpointMistakes {
         name,
         CHANGED,
         service -> {
-          service.startEach(
-              place ->
-                  eager(
-                      () ->
-                          new Linking(service.files.resolve("notes-" + place), declaresImmutable)));
+          service.startEach(place ->
+              eager(() -> new Linking(service.files.resolve("notes-" + place), declaresImmutable)));
           String reason = refusal(checkpoint(service.write(3)).write(3));
           assertTrue(reason.contains(CHANGED), reason);
         });
@@ -241,18 +238,16 @@ final class CheckpointMistakes {
             "a capture takes no copy, and commands follow before it is written",
             OTHER_DIGEST,
             service -> {
-              service.start(
-                  group ->
-                      group
-                          .machine(
-                              () ->
-                                  new Notes() {
-                                    @Override
-                                    public StreamWriter captureStream() {
-                                      return out -> out.write(state());
-                                    }
-                                  })
-                          .checkpointInstances(2));
+              service.start(group ->
+                  group
+                      .machine(() ->
+                          new Notes() {
+                            @Override
+                            public StreamWriter captureStream() {
+                              return out -> out.write(state());
+                            }
+                          })
+                      .checkpointInstances(2));
               for (int round = 0; round < 20; round++) {
                 List<CompletableFuture<ProposeResult>> calls = new ArrayList<>();
                 for (int i = 0; i < 10; i++) {

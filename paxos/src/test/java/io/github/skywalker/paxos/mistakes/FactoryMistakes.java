@@ -108,11 +108,10 @@ final class FactoryMistakes {
         Mistake.harmless(
             "a factory gives one list to all its machines",
             service -> {
-              service.startEach(
-                  place -> {
-                    List<String> bean = new ArrayList<>();
-                    return eager(() -> new Injected(bean));
-                  });
+              service.startEach(place -> {
+                List<String> bean = new ArrayList<>();
+                return eager(() -> new Injected(bean));
+              });
               var unused = service.write(3).commandsAt(0);
               var taken = service.node(0).control().local().checkpoint(service.id());
               service.write(3);

@@ -152,31 +152,28 @@ final class MachineMistakes {
             service ->
                 service
                     .start(
-                        amended(
-                            (notes, execution) -> {
-                              execution.value().position(execution.value().limit());
-                              return null;
-                            }))
+                        amended((notes, execution) -> {
+                          execution.value().position(execution.value().limit());
+                          return null;
+                        }))
                     .write(3)),
         Mistake.harmless(
             "a machine leaves its thread interrupted",
             service ->
                 service
                     .start(
-                        amended(
-                            (notes, execution) -> {
-                              Thread.currentThread().interrupt();
-                              return null;
-                            }))
+                        amended((notes, execution) -> {
+                          Thread.currentThread().interrupt();
+                          return null;
+                        }))
                     .write(3)),
         Mistake.stops(
             "a machine throws at an invalid command, after a change",
             "NumberFormatException",
             service -> {
               service.start(
-                  amended(
-                      (notes, execution) ->
-                          bytes("" + Integer.parseInt(notes.get(notes.size() - 1).substring(1)))));
+                  amended((notes, execution) ->
+                      bytes("" + Integer.parseInt(notes.get(notes.size() - 1).substring(1)))));
               assertEquals(Status.HALTED, service.write(2).propose("text").status());
             }),
         Mistake.stops(
@@ -196,11 +193,10 @@ final class MachineMistakes {
             service ->
                 service
                     .start(
-                        amended(
-                            (notes, execution) -> {
-                              execution.effects().emit(bytes("key"), bytes("value"));
-                              return null;
-                            }))
+                        amended((notes, execution) -> {
+                          execution.effects().emit(bytes("key"), bytes("value"));
+                          return null;
+                        }))
                     .propose("a")),
         Mistake.stops(
             "a release changes the id of its machine",
@@ -210,14 +206,13 @@ final class MachineMistakes {
               service.cluster.stop(1);
               service.start(
                   1,
-                  of(
-                      () ->
-                          new Notes() {
-                            @Override
-                            public int machineId() {
-                              return 1002;
-                            }
-                          }));
+                  of(() ->
+                      new Notes() {
+                        @Override
+                        public int machineId() {
+                          return 1002;
+                        }
+                      }));
             }),
         Mistake.stops(
             "a node is rolled back below the version of its group",
@@ -227,12 +222,9 @@ final class MachineMistakes {
               service.start(of(InVersion::new)).write(1);
               ProposeOptions how = ProposeOptions.DEFAULT.withRequiredVersion(1);
               Wait.seconds(30)
-                  .until(
-                      () ->
-                          service
-                                  .note("a", service.group().propose(bytes("a"), how).join())
-                                  .status()
-                              == Status.OK);
+                  .until(() ->
+                      service.note("a", service.group().propose(bytes("a"), how).join()).status()
+                          == Status.OK);
               service.restart(1, of(Notes::new));
             }),
         Mistake.refused(
@@ -240,14 +232,13 @@ final class MachineMistakes {
             "ArrayIndexOutOfBoundsException",
             service -> {
               service.start(
-                  of(
-                      () ->
-                          new Notes() {
-                            @Override
-                            public byte[] query(byte[] question) {
-                              return question.length == 0 ? state() : new byte[question[1]];
-                            }
-                          }));
+                  of(() ->
+                      new Notes() {
+                        @Override
+                        public byte[] query(byte[] question) {
+                          return question.length == 0 ? state() : new byte[question[1]];
+                        }
+                      }));
               var query = service.write(1).group().query(bytes("a"));
               return "" + assertThrows(CompletionException.class, query::join).getCause();
             }));

@@ -157,10 +157,9 @@ final class Service implements AutoCloseable {
    * Waits until a node names the cause of a stop. It stays ready only if all members have stopped.
    */
   void awaitProblem(String cause) {
-    awaitHealth(
-        health ->
-            health.problems().toString().contains(cause)
-                && (!health.isReady() || health.toString().contains("all its running members")));
+    awaitHealth(health ->
+        health.problems().toString().contains(cause)
+            && (!health.isReady() || health.toString().contains("all its running members")));
   }
 
   /** Waits until a node names a cause, in a problem or in a warning. */

@@ -141,11 +141,10 @@ final class SharingMistakes {
             "has executed this log before",
             service -> {
               IntFunction<GroupType> releases =
-                  beans(
-                      () -> {
-                        Notes inner = new Notes();
-                        return execution -> Objects.requireNonNull(inner.execute(execution));
-                      });
+                  beans(() -> {
+                    Notes inner = new Notes();
+                    return execution -> Objects.requireNonNull(inner.execute(execution));
+                  });
               service.startEach(releases).write(3);
               VirtualBed.pass(Duration.ofSeconds(5));
               service.restart(1, releases.apply(1));

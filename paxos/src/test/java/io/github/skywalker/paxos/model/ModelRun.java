@@ -97,21 +97,20 @@ record ModelRun(
     List<String> module = new ArrayList<>(List.of("---- MODULE MC ----"));
     module.add("EXTENDS " + settings.get("MODULE"));
     List<String> configuration = new ArrayList<>(List.of("CHECK_DEADLOCK FALSE"));
-    settings.forEach(
-        (key, value) -> {
-          if (STATEMENTS.contains(key)) {
-            configuration.add(key + " " + value);
-          } else if (value.matches("[A-Z]\\w+") && !value.matches("TRUE|FALSE")) {
-            if (!key.equals("MODULE")) {
-              configuration.add("CONSTANT " + key + " <- " + value);
-            }
-          } else if (value.matches("[^<\\[.]*")) {
-            configuration.add("CONSTANT " + key + " = " + value);
-          } else { // A configuration cannot contain tuples, functions or ranges.
-            module.add("c" + key + " == " + value);
-            configuration.add("CONSTANT " + key + " <- c" + key);
-          }
-        });
+    settings.forEach((key, value) -> {
+      if (STATEMENTS.contains(key)) {
+        configuration.add(key + " " + value);
+      } else if (value.matches("[A-Z]\\w+") && !value.matches("TRUE|FALSE")) {
+        if (!key.equals("MODULE")) {
+          configuration.add("CONSTANT " + key + " <- " + value);
+        }
+      } else if (value.matches("[^<\\[.]*")) {
+        configuration.add("CONSTANT " + key + " = " + value);
+      } else { // A configuration cannot contain tuples, functions or ranges.
+        module.add("c" + key + " == " + value);
+        configuration.add("CONSTANT " + key + " <- c" + key);
+      }
+    });
     module.add("====");
     Files.write(directory.resolve("MC.tla"), module);
     Files.write(directory.resolve("MC.cfg"), configuration);

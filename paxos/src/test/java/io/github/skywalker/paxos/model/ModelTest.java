@@ -63,15 +63,14 @@ class ModelTest {
     for (ModelRun run : runs) {
       OUTCOMES.put(
           run,
-          pool.submit(
-              () -> {
-                Outcome outcome = tlc.run(run, line -> progress(run, line));
-                print(
-                    String.format(
-                        "model %d/%d %s: %s",
-                        ended.incrementAndGet(), runs.size(), run.name(), outcome.summary()));
-                return outcome;
-              }));
+          pool.submit(() -> {
+            Outcome outcome = tlc.run(run, line -> progress(run, line));
+            print(
+                String.format(
+                    "model %d/%d %s: %s",
+                    ended.incrementAndGet(), runs.size(), run.name(), outcome.summary()));
+            return outcome;
+          }));
     }
   }
 
@@ -129,13 +128,12 @@ class ModelTest {
 
   static Stream<ModelRun> runs() throws IOException {
     return table().stream()
-        .filter(
-            run ->
-                switch (WANTED) {
-                  case "quick" -> run.quick();
-                  case "all" -> true;
-                  default -> run.name().matches(WANTED);
-                });
+        .filter(run ->
+            switch (WANTED) {
+              case "quick" -> run.quick();
+              case "all" -> true;
+              default -> run.name().matches(WANTED);
+            });
   }
 
   @ParameterizedTest

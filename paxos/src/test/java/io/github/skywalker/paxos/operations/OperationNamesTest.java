@@ -12,12 +12,11 @@ class OperationNamesTest {
   @Test
   void aReleasedNameStaysAnAliasAndIsSentToNodes() {
     Map.of("can-stop", "check-stop", "transfer-master", "move-master", "balance", "share-masters")
-        .forEach(
-            (released, present) -> {
-              Operation operation = Operations.named(present);
-              assertSame(operation, Operations.named(released));
-              assertEquals(present, operation.name());
-              assertEquals(released, operation.wireName());
-            });
+        .forEach((released, present) -> {
+          Operation operation = Operations.named(present);
+          assertSame(operation, Operations.named(released));
+          assertEquals(present, operation.name());
+          assertEquals(released, operation.wireName());
+        });
   }
 }

@@ -26,12 +26,9 @@ final class OperationsPageTest {
     List<Entry> documented =
         ROW.matcher(Files.readString(PAGE))
             .results()
-            .map(
-                row ->
-                    new Entry(
-                        row.group(1),
-                        row.group(2).equals("yes"),
-                        row.group(3).contains("destructive")))
+            .map(row ->
+                new Entry(
+                    row.group(1), row.group(2).equals("yes"), row.group(3).contains("destructive")))
             .toList();
     List<Entry> actual = Operations.ALL.stream().map(OperationsPageTest::entryOf).toList();
 

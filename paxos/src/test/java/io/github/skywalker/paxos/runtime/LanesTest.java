@@ -60,11 +60,10 @@ class LanesTest {
   @Test
   void shortTasksShareATurnUntilItsTimeIsOver() {
     for (String name : List.of("a1", "a2", "a3", "a4", "a5")) {
-      slow.execute(
-          () -> {
-            ran.add(name);
-            timers.advanceMillis(1);
-          });
+      slow.execute(() -> {
+        ran.add(name);
+        timers.advanceMillis(1);
+      });
     }
     add(other, "b1", "b2");
 
@@ -75,17 +74,16 @@ class LanesTest {
 
   @Test
   void aSpareLoopRunsTheOtherLanesUntilTheHomeLoopIsFree() {
-    slow.execute(
-        () -> {
-          add(slow, "a2");
-          add(other, "b1");
-          timers.advanceMillis(99);
-          assertEquals(List.of(), spares);
-          timers.advanceMillis(1);
-          add(other, "b2");
-          spares.get(0).runAll();
-          ran.add("a1");
-        });
+    slow.execute(() -> {
+      add(slow, "a2");
+      add(other, "b1");
+      timers.advanceMillis(99);
+      assertEquals(List.of(), spares);
+      timers.advanceMillis(1);
+      add(other, "b2");
+      spares.get(0).runAll();
+      ran.add("a1");
+    });
     home.runAll();
     add(other, "b3");
     home.runAll();
@@ -121,32 +119,30 @@ class LanesTest {
     for (int i = 0; i < count; i++) {
       lanes
           .newLane()
-          .execute(
-              () -> {
-                int before = spares.size();
-                for (int millis = 0; millis < 1000 && spares.size() == before; millis++) {
-                  timers.advanceMillis(1);
-                }
-                if (spares.size() == before) {
-                  withoutSpare.run();
-                } else {
-                  spares.get(before).run();
-                }
-              });
+          .execute(() -> {
+            int before = spares.size();
+            for (int millis = 0; millis < 1000 && spares.size() == before; millis++) {
+              timers.advanceMillis(1);
+            }
+            if (spares.size() == before) {
+              withoutSpare.run();
+            } else {
+              spares.get(before).run();
+            }
+          });
     }
   }
 
   @Test
   void anOvertakenTaskIsAwaitedSeparately() {
-    slow.execute(
-        () -> {
-          add(slow, "a2");
-          lanes.overtake(0);
-          spares.get(0).runAll();
-          assertTrue(lanes.idle().isDone());
-          assertFalse(slow.overtaken().isDone());
-          ran.add("a1");
-        });
+    slow.execute(() -> {
+      add(slow, "a2");
+      lanes.overtake(0);
+      spares.get(0).runAll();
+      assertTrue(lanes.idle().isDone());
+      assertFalse(slow.overtaken().isDone());
+      ran.add("a1");
+    });
     home.runAll();
     add(slow, "a3");
     home.runAll();
@@ -157,10 +153,9 @@ class LanesTest {
 
   @Test
   void aTaskThatThrowsEndsItsTurn() {
-    slow.execute(
-        () -> {
-          throw new IllegalStateException("told to fail");
-        });
+    slow.execute(() -> {
+      throw new IllegalStateException("told to fail");
+    });
     add(slow, "a2");
 
     assertThrows(IllegalStateException.class, home::run);

@@ -73,10 +73,9 @@ class LogHandoffTest {
 
   @Test
   void aCompletionThatFailsDoesNotAffectOtherGroups() {
-    handoff.complete(
-        () -> {
-          throw new IllegalStateException("thrown by the test");
-        });
+    handoff.complete(() -> {
+      throw new IllegalStateException("thrown by the test");
+    });
     handoff.complete(() -> synced.add(1));
     handoff.batchSynced();
     groupLoop.run();

@@ -44,13 +44,12 @@ final class MailboxTest {
       for (int node = 2; node <= 4; node++) {
         int from = node;
         Thread thread =
-            new Thread(
-                () -> {
-                  for (int i = 0; i < 1_000; i++) {
-                    mailbox.offer(from, COST, taken::incrementAndGet);
-                    most.accumulateAndGet(mailbox.waitingBytes(), Math::max);
-                  }
-                });
+            new Thread(() -> {
+              for (int i = 0; i < 1_000; i++) {
+                mailbox.offer(from, COST, taken::incrementAndGet);
+                most.accumulateAndGet(mailbox.waitingBytes(), Math::max);
+              }
+            });
         thread.start();
         flood.add(thread);
       }

@@ -24,9 +24,8 @@ final class AwaitableFuture<T> extends CompletableFuture<T> {
     }
     CompletableFuture<T> future = new AwaitableFuture<>(timeline);
     var unusedResult =
-        source.handle(
-            (value, failure) ->
-                failure == null ? future.complete(value) : future.completeExceptionally(failure));
+        source.handle((value, failure) ->
+            failure == null ? future.complete(value) : future.completeExceptionally(failure));
     var unusedCancel =
         future.handle((value, failure) -> future.isCancelled() && source.cancel(false));
     return future;

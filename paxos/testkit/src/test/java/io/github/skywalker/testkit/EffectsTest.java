@@ -213,19 +213,18 @@ class EffectsTest {
 
   private static SimulationOptions.Builder addingAFeed(int sinceVersion) {
     return small(directory -> new Votes())
-        .newRelease(
-            () ->
-                new Announcer() {
-                  @Override
-                  public int version() {
-                    return 1;
-                  }
+        .newRelease(() ->
+            new Announcer() {
+              @Override
+              public int version() {
+                return 1;
+              }
 
-                  @Override
-                  public Optional<FeedOptions> feedOptions() {
-                    return Optional.of(FeedOptions.DEFAULT.withSinceVersion(sinceVersion));
-                  }
-                })
+              @Override
+              public Optional<FeedOptions> feedOptions() {
+                return Optional.of(FeedOptions.DEFAULT.withSinceVersion(sinceVersion));
+              }
+            })
         .newCommands(random -> bytes("new"));
   }
 

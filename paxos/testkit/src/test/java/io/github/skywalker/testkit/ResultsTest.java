@@ -76,12 +76,11 @@ class ResultsTest {
             .groups(2)
             .managed(isManaged)
             .nextCommand(ResultsTest::acknowledge)
-            .outputCheck(
-                (command, output) -> {
-                  if ("done".equals(output)) {
-                    acknowledged.add(new String(command, UTF_8));
-                  }
-                })
+            .outputCheck((command, output) -> {
+              if ("done".equals(output)) {
+                acknowledged.add(new String(command, UTF_8));
+              }
+            })
             .build();
 
     SimulationReport report = Simulation.run(1, options);
@@ -107,10 +106,9 @@ class ResultsTest {
     String error =
         errorOf(
             drawing("lease")
-                .nextCommand(
-                    (command, output, random) -> {
-                      throw new IllegalStateException("no idea");
-                    }));
+                .nextCommand((command, output, random) -> {
+                  throw new IllegalStateException("no idea");
+                }));
 
     assertTrue(error.startsWith("nextCommand throws java.lang.IllegalStateException"), error);
   }
@@ -119,11 +117,10 @@ class ResultsTest {
   void refusalsAreCountedAndEndAClient() {
     SimulationOptions options =
         drawing("lease", "guess")
-            .nextCommand(
-                (command, output, random) -> {
-                  assertEquals("lease", new String(command, UTF_8));
-                  return Optional.empty();
-                })
+            .nextCommand((command, output, random) -> {
+              assertEquals("lease", new String(command, UTF_8));
+              return Optional.empty();
+            })
             .build();
 
     SimulationReport report = Simulation.run(1, options);

@@ -116,17 +116,16 @@ class SimulationKitTest {
   @Test
   void aMachineThatThrowsIsFound() {
     SimulationFailure failure =
-        failureOf(
-            () ->
-                new Votes() {
-                  @Override
-                  public Object execute(Execution execution) {
-                    if (votes.size() == 15) {
-                      throw new IllegalStateException("too many options");
-                    }
-                    return super.execute(execution);
-                  }
-                });
+        failureOf(() ->
+            new Votes() {
+              @Override
+              public Object execute(Execution execution) {
+                if (votes.size() == 15) {
+                  throw new IllegalStateException("too many options");
+                }
+                return super.execute(execution);
+              }
+            });
 
     assertContains(failure.error(), "throws java.lang.IllegalStateException: too many options");
   }
@@ -134,14 +133,13 @@ class SimulationKitTest {
   @Test
   void aMachineThatReadsTheClockIsFound() {
     SimulationFailure failure =
-        failureOf(
-            () ->
-                new Votes() {
-                  @Override
-                  public Object execute(Execution execution) {
-                    return super.execute(execution) + " at " + System.currentTimeMillis();
-                  }
-                });
+        failureOf(() ->
+            new Votes() {
+              @Override
+              public Object execute(Execution execution) {
+                return super.execute(execution) + " at " + System.currentTimeMillis();
+              }
+            });
 
     assertContains(failure.error(), "returns another output than node");
   }
@@ -149,15 +147,14 @@ class SimulationKitTest {
   @Test
   void aMachineWithRandomNumbersIsFound() {
     SimulationFailure failure =
-        failureOf(
-            () ->
-                new Votes() {
-                  @Override
-                  public Object execute(Execution execution) {
-                    total += ThreadLocalRandom.current().nextInt(1000);
-                    return "OK";
-                  }
-                });
+        failureOf(() ->
+            new Votes() {
+              @Override
+              public Object execute(Execution execution) {
+                total += ThreadLocalRandom.current().nextInt(1000);
+                return "OK";
+              }
+            });
 
     assertContains(failure.error(), "has another state than node");
   }
@@ -189,17 +186,16 @@ class SimulationKitTest {
   @Test
   void aMachineThatDependsOnTheOrderOfAHashTableIsFound() {
     SimulationFailure failure =
-        failureOf(
-            () ->
-                new Votes() {
-                  final Set<Option> options = new HashSet<>();
+        failureOf(() ->
+            new Votes() {
+              final Set<Option> options = new HashSet<>();
 
-                  @Override
-                  public Object execute(Execution execution) {
-                    options.add(new Option(UTF_8.decode(execution.value()).toString()));
-                    return options.iterator().next().name;
-                  }
-                });
+              @Override
+              public Object execute(Execution execution) {
+                options.add(new Option(UTF_8.decode(execution.value()).toString()));
+                return options.iterator().next().name;
+              }
+            });
 
     assertContains(failure.error(), "returns another output than node");
   }
@@ -208,15 +204,14 @@ class SimulationKitTest {
   @Tag("extended")
   void aFieldThatIsMissingInTheCheckpointIsFound() {
     SimulationFailure failure =
-        failureOf(
-            () ->
-                new Votes() {
-                  @Override
-                  public void restoreStream(DataInputStream in) throws IOException {
-                    super.restoreStream(in);
-                    total = 0;
-                  }
-                });
+        failureOf(() ->
+            new Votes() {
+              @Override
+              public void restoreStream(DataInputStream in) throws IOException {
+                super.restoreStream(in);
+                total = 0;
+              }
+            });
 
     assertContains(failure.error(), "the checkpoint of instance");
   }
@@ -225,16 +220,15 @@ class SimulationKitTest {
   @Tag("extended")
   void stateThatSurvivesTheLoadingOfACheckpointIsFound() {
     SimulationFailure failure =
-        failureOf(
-            () ->
-                new Votes() {
-                  @Override
-                  public void restoreStream(DataInputStream in) throws IOException {
-                    Map<String, Integer> before = new TreeMap<>(votes);
-                    super.restoreStream(in);
-                    before.forEach(votes::putIfAbsent);
-                  }
-                });
+        failureOf(() ->
+            new Votes() {
+              @Override
+              public void restoreStream(DataInputStream in) throws IOException {
+                Map<String, Integer> before = new TreeMap<>(votes);
+                super.restoreStream(in);
+                before.forEach(votes::putIfAbsent);
+              }
+            });
 
     assertContains(failure.error(), "the checkpoint of instance");
   }
@@ -243,14 +237,13 @@ class SimulationKitTest {
   @Tag("extended")
   void aCheckpointThatContainsLaterChangesIsFound() {
     SimulationFailure failure =
-        failureOf(
-            () ->
-                new Votes() {
-                  @Override
-                  public StreamWriter captureStream() {
-                    return out -> super.captureStream().writeTo(out);
-                  }
-                });
+        failureOf(() ->
+            new Votes() {
+              @Override
+              public StreamWriter captureStream() {
+                return out -> super.captureStream().writeTo(out);
+              }
+            });
 
     assertContains(failure.error(), "the checkpoint of instance");
   }
@@ -258,18 +251,17 @@ class SimulationKitTest {
   @Test
   void aMachineThatKeepsTheBufferOfAValueIsFound() {
     SimulationFailure failure =
-        failureOf(
-            () ->
-                new Votes() {
-                  private ByteBuffer last = ByteBuffer.allocate(0);
+        failureOf(() ->
+            new Votes() {
+              private ByteBuffer last = ByteBuffer.allocate(0);
 
-                  @Override
-                  public Object execute(Execution execution) {
-                    String before = HexFormat.of().formatHex(copy(last));
-                    last = execution.value();
-                    return before;
-                  }
-                });
+              @Override
+              public Object execute(Execution execution) {
+                String before = HexFormat.of().formatHex(copy(last));
+                last = execution.value();
+                return before;
+              }
+            });
 
     assertContains(failure.error(), "returns another output than node");
   }
@@ -296,11 +288,10 @@ class SimulationKitTest {
   void aBatchThatWritesItsOutputsIntoOneArrayIsFound() {
     SimulationFailure failure =
         failureOf(
-            inBatches(
-                () -> {
-                  ByteBuffer shared = ByteBuffer.allocate(Integer.BYTES);
-                  return total -> shared.putInt(0, total).array();
-                }));
+            inBatches(() -> {
+              ByteBuffer shared = ByteBuffer.allocate(Integer.BYTES);
+              return total -> shared.putInt(0, total).array();
+            }));
     assertContains(failure.error(), "executeAll has written several outputs into one array");
 
     byte[] constant = {1};
@@ -386,38 +377,37 @@ class SimulationKitTest {
   @Test
   void aMachineCanUseTheTimeOfItsGroup() {
     SimulationOptions options =
-        small(
-                () ->
-                    new Votes() {
-                      private Instant end = Instant.EPOCH;
+        small(() ->
+                new Votes() {
+                  private Instant end = Instant.EPOCH;
 
-                      @Override
-                      public boolean usesTime() {
-                        return true;
-                      }
+                  @Override
+                  public boolean usesTime() {
+                    return true;
+                  }
 
-                      @Override
-                      public Object execute(Execution execution) {
-                        end = execution.time().plusMillis(100);
-                        return end;
-                      }
+                  @Override
+                  public Object execute(Execution execution) {
+                    end = execution.time().plusMillis(100);
+                    return end;
+                  }
 
-                      @Override
-                      public Optional<Instant> wakeUpTime() {
-                        return end.equals(Instant.EPOCH) ? Optional.empty() : Optional.of(end);
-                      }
+                  @Override
+                  public Optional<Instant> wakeUpTime() {
+                    return end.equals(Instant.EPOCH) ? Optional.empty() : Optional.of(end);
+                  }
 
-                      @Override
-                      public void wakeUp(Instant time) {
-                        end = Instant.EPOCH;
-                        total++;
-                      }
+                  @Override
+                  public void wakeUp(Instant time) {
+                    end = Instant.EPOCH;
+                    total++;
+                  }
 
-                      @Override
-                      public Optional<Checkpoint> checkpoint() {
-                        return Optional.empty();
-                      }
-                    })
+                  @Override
+                  public Optional<Checkpoint> checkpoint() {
+                    return Optional.empty();
+                  }
+                })
             .build();
 
     SimulationReport report = Simulation.run(1, options);

@@ -114,14 +114,13 @@ class TimersTest {
   void aNewReleaseOfAMachineThatIsOftenDuePasses() {
     SimulationOptions options =
         small(() -> new Alarm(0, 16))
-            .newRelease(
-                () ->
-                    new Alarm(0, 16) {
-                      @Override
-                      public int version() {
-                        return 1;
-                      }
-                    })
+            .newRelease(() ->
+                new Alarm(0, 16) {
+                  @Override
+                  public int version() {
+                    return 1;
+                  }
+                })
             .build();
     for (int seed = 1; seed <= 30; seed++) {
       assertTrue(Simulation.run(seed, options).wakeUps() > 0);

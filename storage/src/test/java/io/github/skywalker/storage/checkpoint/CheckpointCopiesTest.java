@@ -255,13 +255,12 @@ final class CheckpointCopiesTest {
 
   private List<Path> recordSyncs() {
     List<Path> synced = new ArrayList<>();
-    crashDisk.setFaults(
-        (kind, file) -> {
-          if (kind == Operation.FORCE || kind == Operation.SYNC_DIRECTORY) {
-            synced.add(file);
-          }
-          return null;
-        });
+    crashDisk.setFaults((kind, file) -> {
+      if (kind == Operation.FORCE || kind == Operation.SYNC_DIRECTORY) {
+        synced.add(file);
+      }
+      return null;
+    });
     return synced;
   }
 

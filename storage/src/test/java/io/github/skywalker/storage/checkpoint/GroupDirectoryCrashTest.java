@@ -28,21 +28,19 @@ final class GroupDirectoryCrashTest {
 
   @Test
   void afterAKillBeforeTheSyncOfTheNewDirectory() throws IOException {
-    assertCheckpointSurvives(
-        (disk, group) -> {
-          disk.createDirectories(group.directory());
-          disk.kill();
-        });
+    assertCheckpointSurvives((disk, group) -> {
+      disk.createDirectories(group.directory());
+      disk.kill();
+    });
   }
 
   @Test
   void afterTheGroupHasLeftAndReturned() throws IOException {
-    assertCheckpointSurvives(
-        (disk, group) -> {
-          takeCheckpoint(group);
-          group.deleteAll();
-          disk.createDirectories(group.directory());
-        });
+    assertCheckpointSurvives((disk, group) -> {
+      takeCheckpoint(group);
+      group.deleteAll();
+      disk.createDirectories(group.directory());
+    });
   }
 
   private static void assertCheckpointSurvives(Step before) throws IOException {

@@ -292,12 +292,11 @@ final class ImmutableFilesTest {
     for (byte content = 1; content <= 2; content++) {
       DurableFiles.write(disk, place.begin(1, List.of()).resolve("file"), new byte[] {content});
       place.seal(1, new byte[] {content}, name -> true, same -> true);
-      disk.setFaults(
-          (operation, file) -> {
-            moments.add(disk.copy(1));
-            moments.add(disk.durableCopy(1));
-            return null;
-          });
+      disk.setFaults((operation, file) -> {
+        moments.add(disk.copy(1));
+        moments.add(disk.durableCopy(1));
+        return null;
+      });
     }
 
     Set<Byte> found = new HashSet<>();

@@ -183,9 +183,8 @@ class NodeDirectoryTest {
   @Test
   void aPeerIsNotKnownIfItsRecordCannotBeWritten() throws IOException {
     NodeDirectory opened = open(disk);
-    disk.setFaults(
-        (operation, file) ->
-            operation == CrashDisk.Operation.FORCE ? new IOException("broken") : null);
+    disk.setFaults((operation, file) ->
+        operation == CrashDisk.Operation.FORCE ? new IOException("broken") : null);
     assertThrows(
         IOException.class, () -> opened.notePeers(Map.of(2, new PeerRecord(new byte[] {1}, 0, 0))));
     assertNull(opened.peer(2));

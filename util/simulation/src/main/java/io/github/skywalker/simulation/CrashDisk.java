@@ -184,9 +184,8 @@ public final class CrashDisk implements Disk {
   public synchronized CrashDisk durableCopy(long seed) {
     CrashDisk copy = new CrashDisk(seed);
     Map<DiskNode, DiskNode> copies = new HashMap<>();
-    durableNames.forEach(
-        (path, node) ->
-            copy.durableNames.put(path, copies.computeIfAbsent(node, DiskNode::durableCopy)));
+    durableNames.forEach((path, node) ->
+        copy.durableNames.put(path, copies.computeIfAbsent(node, DiskNode::durableCopy)));
     copy.dropOrphans();
     copy.names = new TreeMap<>(copy.durableNames);
     return copy;
@@ -485,14 +484,13 @@ public final class CrashDisk implements Disk {
 
     void applyTo(NavigableMap<Path, DiskNode> names) {
       moveContents(names);
-      entries.forEach(
-          (path, node) -> {
-            if (node == null) {
-              names.remove(path);
-            } else {
-              names.put(path, node);
-            }
-          });
+      entries.forEach((path, node) -> {
+        if (node == null) {
+          names.remove(path);
+        } else {
+          names.put(path, node);
+        }
+      });
     }
 
     /** Moves the content of a renamed directory. */

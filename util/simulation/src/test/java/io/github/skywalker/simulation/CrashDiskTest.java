@@ -107,9 +107,8 @@ class CrashDiskTest {
       Disk.DiskFile file = disk.open(FILE);
       disk.syncDirectory(FILE.getParent());
       file.write(bytes("hello"), 0);
-      disk.setFaults(
-          (operation, path) ->
-              operation == CrashDisk.Operation.FORCE ? new IOException("broken") : null);
+      disk.setFaults((operation, path) ->
+          operation == CrashDisk.Operation.FORCE ? new IOException("broken") : null);
       assertThrows(IOException.class, file::force);
       disk.setFaults((operation, path) -> null);
       file.force();

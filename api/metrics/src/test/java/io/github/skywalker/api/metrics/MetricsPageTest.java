@@ -73,11 +73,10 @@ final class MetricsPageTest {
   @Test
   void theUnitsOnThePageAreThoseInTheNames() {
     documented()
-        .forEach(
-            (name, unit) -> {
-              String last = name.replaceAll("_total$", "").replaceAll("^.*_", "");
-              assertEquals(UNITS.contains(last) && !isCount(name) ? last : "", unit, name);
-            });
+        .forEach((name, unit) -> {
+          String last = name.replaceAll("_total$", "").replaceAll("^.*_", "");
+          assertEquals(UNITS.contains(last) && !isCount(name) ? last : "", unit, name);
+        });
   }
 
   @Test
@@ -109,18 +108,17 @@ final class MetricsPageTest {
     assertFalse(metrics.types().isEmpty());
     metrics
         .types()
-        .forEach(
-            (name, type) -> {
-              assertTrue(name.matches("skywalker(_[a-z]+)+"), name);
-              assertEquals(type.equals("counter"), name.endsWith("_total"), name);
-              assertFalse(name.matches(".*_(count|sum|bucket|gauge|counter|histogram)"), name);
-              assertFalse(name.matches(".*_(ms|millis|milliseconds|kb|kib|mb|mib|percent)"), name);
-              assertEquals(
-                  name.contains("_duration") || name.contains("_timestamp"),
-                  name.endsWith("_seconds"),
-                  "unit of " + name);
-              assertEquals(type.equals("histogram"), name.contains("_duration"), name);
-              assertFalse(metrics.help().getOrDefault(name, "").isBlank(), "help of " + name);
-            });
+        .forEach((name, type) -> {
+          assertTrue(name.matches("skywalker(_[a-z]+)+"), name);
+          assertEquals(type.equals("counter"), name.endsWith("_total"), name);
+          assertFalse(name.matches(".*_(count|sum|bucket|gauge|counter|histogram)"), name);
+          assertFalse(name.matches(".*_(ms|millis|milliseconds|kb|kib|mb|mib|percent)"), name);
+          assertEquals(
+              name.contains("_duration") || name.contains("_timestamp"),
+              name.endsWith("_seconds"),
+              "unit of " + name);
+          assertEquals(type.equals("histogram"), name.contains("_duration"), name);
+          assertFalse(metrics.help().getOrDefault(name, "").isBlank(), "help of " + name);
+        });
   }
 }

@@ -87,9 +87,8 @@ final class RegistrationTest {
           .control()
           .createGroup(nodes.group(7, nodes.machine(1)))
           .get(30, TimeUnit.SECONDS);
-      await(
-          () ->
-              Exposition.of(registry).value("skywalker_group_led{group=\"7\",node_id=\"1\"}") == 1);
+      await(() ->
+          Exposition.of(registry).value("skywalker_group_led{group=\"7\",node_id=\"1\"}") == 1);
     }
   }
 
@@ -123,11 +122,10 @@ final class RegistrationTest {
   @Test
   void aRegistryDoesNotKeepAClosedNode() throws Exception {
     WeakReference<Node> closed = new WeakReference<>(startAndClose());
-    await(
-        () -> {
-          System.gc();
-          return closed.get() == null;
-        });
+    await(() -> {
+      System.gc();
+      return closed.get() == null;
+    });
 
     assertNull(closed.get());
     assertFalse(registry.scrape().isEmpty());
@@ -212,11 +210,9 @@ final class RegistrationTest {
       for (Future<String> finding : findings) {
         assertEquals("", finding.get(30, TimeUnit.SECONDS));
       }
-      await(
-          () ->
-              Exposition.of(registry)
-                      .value("skywalker_proposals_total{node_id=\"1\",status=\"OK\"}")
-                  == 5_000);
+      await(() ->
+          Exposition.of(registry).value("skywalker_proposals_total{node_id=\"1\",status=\"OK\"}")
+              == 5_000);
     } finally {
       readers.shutdownNow();
     }

@@ -163,19 +163,18 @@ final class ValuesTest {
     Map<String, Double> found = new TreeMap<>();
     Exposition.of(registry)
         .series()
-        .forEach(
-            (name, value) -> {
-              if (value != 0) {
-                found.put(
-                    name.replace("skywalker_", "")
-                        .replace("node_id=\"7\"", "")
-                        .replace("{,", "{")
-                        .replace(",}", "}")
-                        .replace("{}", "")
-                        .replace("\"", ""),
-                    value);
-              }
-            });
+        .forEach((name, value) -> {
+          if (value != 0) {
+            found.put(
+                name.replace("skywalker_", "")
+                    .replace("node_id=\"7\"", "")
+                    .replace("{,", "{")
+                    .replace(",}", "}")
+                    .replace("{}", "")
+                    .replace("\"", ""),
+                value);
+          }
+        });
     assertEquals(new TreeMap<>(expected()), found);
     assertEquals(7, node.self().nodeId()); // Keeps the node, to which the registry refers weakly.
   }
@@ -260,13 +259,12 @@ final class ValuesTest {
     values.put("consumer_lag_events{consumer=absent}", Double.NaN);
     STATISTICS
         .background()
-        .forEach(
-            (kind, job) -> {
-              values.put(
-                  "background_work_seconds_total{kind=" + kind + "}",
-                  (double) job.worked().toSeconds());
-              values.put("background_share{kind=" + kind + "}", job.share());
-            });
+        .forEach((kind, job) -> {
+          values.put(
+              "background_work_seconds_total{kind=" + kind + "}",
+              (double) job.worked().toSeconds());
+          values.put("background_share{kind=" + kind + "}", job.share());
+        });
     return values;
   }
 }

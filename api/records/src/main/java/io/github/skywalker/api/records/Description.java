@@ -125,23 +125,21 @@ final class Description {
               "The version has fallen from %s to %s. Keep it with Service.withVersion.",
               released.version, version));
     }
-    released.lines.forEach(
-        (path, before) -> {
-          Line now = lines.get(path);
-          if (!before.equals(now) && isParentUnchanged(path, released)) {
-            changes.add(path + " " + whyChangeIsForbidden(before, now));
-          }
-        });
-    places.forEach(
-        (path, place) -> {
-          if (!released.lines.containsKey(path)
-              && (place.parent == null || hasSameKind(place.parent, released))) {
-            String why = whyAdditionIsForbidden(path, place, released.version);
-            if (why != null) {
-              changes.add(path + " " + why);
-            }
-          }
-        });
+    released.lines.forEach((path, before) -> {
+      Line now = lines.get(path);
+      if (!before.equals(now) && isParentUnchanged(path, released)) {
+        changes.add(path + " " + whyChangeIsForbidden(before, now));
+      }
+    });
+    places.forEach((path, place) -> {
+      if (!released.lines.containsKey(path)
+          && (place.parent == null || hasSameKind(place.parent, released))) {
+        String why = whyAdditionIsForbidden(path, place, released.version);
+        if (why != null) {
+          changes.add(path + " " + why);
+        }
+      }
+    });
     return changes;
   }
 

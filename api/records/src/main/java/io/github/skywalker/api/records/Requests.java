@@ -27,13 +27,12 @@ final class Requests<T> {
   Requests(Class<?> marker, Map<ResolvedType, Integer> declared) {
     this.kind = marker.getSimpleName();
     Shapes shapes = new Shapes();
-    declared.forEach(
-        (type, since) -> {
-          ResolvedType request = type.as(marker);
-          if (request != null) {
-            add(type, since, request.arguments().get(0), shapes);
-          }
-        });
+    declared.forEach((type, since) -> {
+      ResolvedType request = type.as(marker);
+      if (request != null) {
+        add(type, since, request.arguments().get(0), shapes);
+      }
+    });
     this.codec = new RecordCodec<>(marker, kind, choice);
   }
 
@@ -93,12 +92,11 @@ final class Requests<T> {
 
   /** Adds each request, and its result. */
   void describe(String word, Description description) {
-    results.forEach(
-        (type, result) -> {
-          Shape.Part request = choice.partOf(type);
-          String path = word + " " + request.name();
-          description.add(path, request.since(), request.shape());
-          description.add("result of " + path, 0, result.shape());
-        });
+    results.forEach((type, result) -> {
+      Shape.Part request = choice.partOf(type);
+      String path = word + " " + request.name();
+      description.add(path, request.since(), request.shape());
+      description.add("result of " + path, 0, result.shape());
+    });
   }
 }

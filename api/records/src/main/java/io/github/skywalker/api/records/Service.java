@@ -243,11 +243,10 @@ public final class Service {
     Description description = new Description(version);
     commands.describe("command", description);
     queries.describe("query", description);
-    tables.forEach(
-        (name, table) -> {
-          description.addKey("key of table \"" + name + '"', table.key.shape());
-          description.add("row of table \"" + name + '"', 0, table.row.shape());
-        });
+    tables.forEach((name, table) -> {
+      description.addKey("key of table \"" + name + '"', table.key.shape());
+      description.add("row of table \"" + name + '"', 0, table.row.shape());
+    });
     if (events != null) {
       description.add("event", 0, events.shape());
     }

@@ -50,11 +50,10 @@ public final class ServiceShards {
   public <R> CompletableFuture<List<R>> queryAll(Query<R> query, ReadConsistency consistency) {
     return shards
         .queryAll(service.codecs().query(query), consistency)
-        .thenApply(
-            answers ->
-                answers.stream()
-                    .map(answer -> ServiceGroup.decodeAnswer(service, query, answer))
-                    .toList());
+        .thenApply(answers ->
+            answers.stream()
+                .map(answer -> ServiceGroup.decodeAnswer(service, query, answer))
+                .toList());
   }
 
   @Override

@@ -363,8 +363,7 @@ class RecordCodecTest {
             Open.class, "Any must be a record",
             List.class, "a type argument is missing",
             int[].class, "int[] is not supported")
-        .forEach(
-            (type, problem) ->
-                assertFails(IllegalArgumentException.class, problem, () -> RecordCodec.of(type)));
+        .forEach((type, problem) ->
+            assertFails(IllegalArgumentException.class, problem, () -> RecordCodec.of(type)));
   }
 }

@@ -99,34 +99,31 @@ record ApiChanges(List<Breach> breaches, boolean hasAdditions) {
               .filter(change -> !change.isBinaryCompatible() || !change.isSourceCompatible())
               .filter(change -> type.getOldClass().isPresent())
               // japicmp calls this change incompatible, contrary to JLS 13.4.16.
-              .filter(
-                  change ->
-                      change.getType() != JApiCompatibilityChangeType.METHOD_ABSTRACT_NOW_DEFAULT)
-              .forEach(
-                  change ->
-                      breaches.add(
-                          new Breach(
-                              nameOf(loaded, type, part, change.getType()),
-                              name + ": " + change.getType() + " " + part)));
+              .filter(change ->
+                  change.getType() != JApiCompatibilityChangeType.METHOD_ABSTRACT_NOW_DEFAULT)
+              .forEach(change ->
+                  breaches.add(
+                      new Breach(
+                          nameOf(loaded, type, part, change.getType()),
+                          name + ": " + change.getType() + " " + part)));
         }
         if (type.getOldClass().isPresent() && type.getNewClass().isPresent()) {
           Map<Key, String> now = details(after.loadClass(name));
           details(before.loadClass(name))
-              .forEach(
-                  (key, then) -> {
-                    if (!then.equals(now.get(key))) {
-                      breaches.add(
-                          new Breach(
-                              nameOf(loaded, key.member()),
-                              name
-                                  + ": "
-                                  + key.property()
-                                  + " was "
-                                  + then
-                                  + ", and is "
-                                  + now.get(key)));
-                    }
-                  });
+              .forEach((key, then) -> {
+                if (!then.equals(now.get(key))) {
+                  breaches.add(
+                      new Breach(
+                          nameOf(loaded, key.member()),
+                          name
+                              + ": "
+                              + key.property()
+                              + " was "
+                              + then
+                              + ", and is "
+                              + now.get(key)));
+                }
+              });
         }
       }
     }

@@ -89,27 +89,25 @@ class ArchitectureTest {
 
   @Test
   void eachModuleIsCheckedAndKeepsToItsPackage() {
-    MODULES.forEach(
-        (folder, module) -> {
-          List<JavaClass> own =
-              classes.stream()
-                  .filter(
-                      type -> Path.of(type.getSource().orElseThrow().getUri()).startsWith(folder))
-                  .toList();
-          assertFalse(own.isEmpty(), module);
-          assertNotNull(
-              getClass().getResource("/" + own.get(0).getName().replace('.', '/') + ".class"),
-              "Add " + module + " to the dependencies of this module");
-          String home =
-              module
-                  .replace("paxos/testkit", "testkit")
-                  .replace("util/simulation", "simulation")
-                  .replace("network/client", "client")
-                  .replace("api/coordination", "coordination")
-                  .replace("paxos/spring", "spring")
-                  .replace('/', '.');
-          own.forEach(type -> assertEquals(home, Rules.moduleOf(type.getName()), type.getName()));
-        });
+    MODULES.forEach((folder, module) -> {
+      List<JavaClass> own =
+          classes.stream()
+              .filter(type -> Path.of(type.getSource().orElseThrow().getUri()).startsWith(folder))
+              .toList();
+      assertFalse(own.isEmpty(), module);
+      assertNotNull(
+          getClass().getResource("/" + own.get(0).getName().replace('.', '/') + ".class"),
+          "Add " + module + " to the dependencies of this module");
+      String home =
+          module
+              .replace("paxos/testkit", "testkit")
+              .replace("util/simulation", "simulation")
+              .replace("network/client", "client")
+              .replace("api/coordination", "coordination")
+              .replace("paxos/spring", "spring")
+              .replace('/', '.');
+      own.forEach(type -> assertEquals(home, Rules.moduleOf(type.getName()), type.getName()));
+    });
   }
 
   @Test

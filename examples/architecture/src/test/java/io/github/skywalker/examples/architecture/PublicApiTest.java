@@ -150,14 +150,13 @@ class PublicApiTest {
     List<String> named = new ArrayList<>();
     Set<String> removed = listedIn(Files.readString(RELEASES));
     ReleasedManual.pages()
-        .forEach(
-            (page, text) ->
-                CODE.matcher(text)
-                    .results()
-                    .map(code -> code.group(1).replaceFirst("\\(.*", ""))
-                    .filter(code -> !page.equals("releases.md") && code.contains("."))
-                    .filter(code -> removed.stream().anyMatch(code::equalsIgnoreCase))
-                    .forEach(code -> named.add(page + ": " + code)));
+        .forEach((page, text) ->
+            CODE.matcher(text)
+                .results()
+                .map(code -> code.group(1).replaceFirst("\\(.*", ""))
+                .filter(code -> !page.equals("releases.md") && code.contains("."))
+                .filter(code -> removed.stream().anyMatch(code::equalsIgnoreCase))
+                .forEach(code -> named.add(page + ": " + code)));
 
     // That page names the call only as the cause of a delay.
     assertEquals(List.of("metrics.md: Catalog.holdMessages"), named);

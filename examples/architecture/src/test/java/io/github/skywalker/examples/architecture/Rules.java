@@ -209,11 +209,10 @@ final class Rules {
                 signatureTypes(from)
                     .filter(to -> to.getName().startsWith(ROOT))
                     .filter(to -> !PromisedApi.contains(to.getName()) || !isVisible(to))
-                    .forEach(
-                        to ->
-                            events.add(
-                                SimpleConditionEvent.violated(
-                                    from, from.getName() + " exposes " + to.getName())));
+                    .forEach(to ->
+                        events.add(
+                            SimpleConditionEvent.violated(
+                                from, from.getName() + " exposes " + to.getName())));
               }
             });
   }
@@ -356,10 +355,9 @@ final class Rules {
     types.forEach(type -> units.add(unitOf.apply(type.getName())));
     List<Edge<String>> edges =
         types.stream()
-            .flatMap(
-                type ->
-                    uses(type).stream()
-                        .map(to -> List.of(unitOf.apply(type.getName()), unitOf.apply(to))))
+            .flatMap(type ->
+                uses(type).stream()
+                    .map(to -> List.of(unitOf.apply(type.getName()), unitOf.apply(to))))
             .filter(pair -> units.contains(pair.get(1)) && !pair.get(0).equals(pair.get(1)))
             .distinct()
             .map(pair -> Edge.create(pair.get(0), pair.get(1)))

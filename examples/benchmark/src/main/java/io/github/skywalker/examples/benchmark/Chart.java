@@ -81,13 +81,12 @@ final class Chart {
     StringBuilder points = new StringBuilder();
     results.stream()
         .sorted(Comparator.comparingInt(result -> result.work().window()))
-        .forEach(
-            result -> {
-              double at = across(x(result));
-              double height = down(y(result));
-              points.append(String.format(Locale.ROOT, "%.1f,%.1f ", at, height));
-              svg.add("<circle cx=\"%.1f\" cy=\"%.1f\" r=\"3\" fill=\"%s\"/>", at, height, colour);
-            });
+        .forEach(result -> {
+          double at = across(x(result));
+          double height = down(y(result));
+          points.append(String.format(Locale.ROOT, "%.1f,%.1f ", at, height));
+          svg.add("<circle cx=\"%.1f\" cy=\"%.1f\" r=\"3\" fill=\"%s\"/>", at, height, colour);
+        });
     svg.line(points.toString().strip(), number);
     svg.legend(WIDTH - RIGHT + ROW, TOP, name, number);
   }

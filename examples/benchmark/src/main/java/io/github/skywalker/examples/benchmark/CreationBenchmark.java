@@ -42,10 +42,9 @@ final class CreationBenchmark {
     List<CompletableFuture<Integer>> ids =
         IntStream.range(0, groups).mapToObj(this::createAndPropose).toList();
     CountDownLatch open = new CountDownLatch(groups);
-    ids.forEach(
-        id -> {
-          var unused = id.whenComplete((result, failure) -> open.countDown());
-        });
+    ids.forEach(id -> {
+      var unused = id.whenComplete((result, failure) -> open.countDown());
+    });
     while (!open.await(1, TimeUnit.SECONDS)) { // Each call has a timeout.
       out.printf(
           "%d groups are in the catalog, %d have executed a proposal%n",
@@ -78,19 +77,17 @@ final class CreationBenchmark {
     Node node = cluster.nodes().get(0);
     return cluster
         .createGroup(index)
-        .thenCompose(
-            id -> {
-              created.incrementAndGet();
-              return node.propose(id, new byte[] {1})
-                  .thenApply(
-                      result -> {
-                        if (result.status() != Status.OK) {
-                          throw new NodeException(
-                              result.status(), result.status() + ", " + result.detail());
-                        }
-                        executed.incrementAndGet();
-                        return id;
-                      });
-            });
+        .thenCompose(id -> {
+          created.incrementAndGet();
+          return node.propose(id, new byte[] {1})
+              .thenApply(result -> {
+                if (result.status() != Status.OK) {
+                  throw new NodeException(
+                      result.status(), result.status() + ", " + result.detail());
+                }
+                executed.incrementAndGet();
+                return id;
+              });
+        });
   }
 }

@@ -41,13 +41,9 @@ final class LatencyChart {
       List<Double> millis = system.getValue();
       chart.svg.line(
           IntStream.range(0, millis.size())
-              .mapToObj(
-                  i ->
-                      String.format(
-                          Locale.ROOT,
-                          "%.1f,%.1f",
-                          chart.across(i + 0.5),
-                          chart.down(millis.get(i))))
+              .mapToObj(i ->
+                  String.format(
+                      Locale.ROOT, "%.1f,%.1f", chart.across(i + 0.5), chart.down(millis.get(i))))
               .collect(Collectors.joining(" ")),
           number);
       chart.svg.legend(WIDTH - RIGHT + ROW, TOP, system.getKey(), number++);

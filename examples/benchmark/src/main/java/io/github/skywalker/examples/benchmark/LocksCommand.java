@@ -107,14 +107,12 @@ final class LocksCommand implements Callable<Integer> {
         inTurns(workers, rounds, LockWorker.CONTEND + duration.toMillis(), duration);
     double[] own = Objects.requireNonNull(rates.get(ComparedPrograms.LIBRARY));
     out.println("Hand-overs per second among " + contenders + " contenders: median (range)");
-    rates.forEach(
-        (system, theirs) -> {
-          double[] ratios =
-              IntStream.range(0, rounds).mapToDouble(i -> own[i] / theirs[i]).toArray();
-          boolean isOwn = system.equals(ComparedPrograms.LIBRARY);
-          String ratio = isOwn ? "" : ", the library's ratio " + spread("%.2f", ratios);
-          out.println("  " + system + ": " + spread("%,.0f", theirs) + ratio);
-        });
+    rates.forEach((system, theirs) -> {
+      double[] ratios = IntStream.range(0, rounds).mapToDouble(i -> own[i] / theirs[i]).toArray();
+      boolean isOwn = system.equals(ComparedPrograms.LIBRARY);
+      String ratio = isOwn ? "" : ", the library's ratio " + spread("%.2f", ratios);
+      out.println("  " + system + ": " + spread("%,.0f", theirs) + ratio);
+    });
     out.flush();
     if (kills > 0) {
       out.println(

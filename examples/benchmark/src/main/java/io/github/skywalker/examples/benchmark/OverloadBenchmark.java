@@ -149,12 +149,11 @@ final class OverloadBenchmark {
 
   /** Returns the highest number of proposals per second that the cluster answers. */
   private double capacity(List<Endpoint> endpoints) throws IOException {
-    return CapacitySearch.find(
-        (purpose, rate) -> {
-          Point point = measure(endpoints, rate);
-          show(purpose, point);
-          return point.answered();
-        });
+    return CapacitySearch.find((purpose, rate) -> {
+      Point point = measure(endpoints, rate);
+      show(purpose, point);
+      return point.answered();
+    });
   }
 
   private Point measure(List<Endpoint> endpoints, double rate) throws IOException {

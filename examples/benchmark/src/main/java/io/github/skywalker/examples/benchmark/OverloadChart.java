@@ -57,10 +57,9 @@ final class OverloadChart {
     svg.add(
         "<polyline points=\"%s\" fill=\"none\" stroke=\"#1f77b4\" stroke-width=\"2\"/>",
         points.stream()
-            .map(
-                point ->
-                    String.format(
-                        Locale.ROOT, "%.1f,%.1f", across(point.offered()), down(point.answered())))
+            .map(point ->
+                String.format(
+                    Locale.ROOT, "%.1f,%.1f", across(point.offered()), down(point.answered())))
             .collect(Collectors.joining(" ")));
     for (Point point : points) {
       svg.add(

@@ -198,9 +198,8 @@ final class ThreadsCommand implements Callable<Integer> {
       ThreadTimes first = nodes.get(0);
       first
           .nanos()
-          .forEach(
-              (name, nanos) ->
-                  out.printf(Locale.ROOT, "%21.1f %%  %s%n", 100.0 * nanos / first.total(), name));
+          .forEach((name, nanos) ->
+              out.printf(Locale.ROOT, "%21.1f %%  %s%n", 100.0 * nanos / first.total(), name));
     }
   }
 

@@ -55,12 +55,10 @@ final class YcsbCommand implements Callable<Integer> {
               0,
               verifies,
               spec.commandLine().getErr());
-      results.forEach(
-          (mix, layouts) ->
-              layouts.forEach(
-                  (layout, all) ->
-                      rows.computeIfAbsent(mix, key -> new ArrayList<>())
-                          .add(new YcsbChart.Row(system.getKey(), layout, all))));
+      results.forEach((mix, layouts) ->
+          layouts.forEach((layout, all) ->
+              rows.computeIfAbsent(mix, key -> new ArrayList<>())
+                  .add(new YcsbChart.Row(system.getKey(), layout, all))));
       write(rows); // The failure of a later system then loses no result.
     }
     return CommandLine.ExitCode.OK;

@@ -16,12 +16,11 @@ class CapacitySearchTest {
 
   /** The cluster carries 1,000 proposals a second, except from one round to another. */
   private double findWithPause(int from, int to) throws IOException {
-    return CapacitySearch.find(
-        (purpose, rate) -> {
-          round++;
-          assertTrue(round < 100, "The search does not end");
-          return round >= from && round <= to ? 0 : Math.min(rate, 1_000);
-        });
+    return CapacitySearch.find((purpose, rate) -> {
+      round++;
+      assertTrue(round < 100, "The search does not end");
+      return round >= from && round <= to ? 0 : Math.min(rate, 1_000);
+    });
   }
 
   @ParameterizedTest

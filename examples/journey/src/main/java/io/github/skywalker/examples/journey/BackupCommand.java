@@ -40,10 +40,9 @@ final class BackupCommand implements Callable<Integer> {
   }
 
   private Servers.Connection connect(PrintWriter out) throws IOException {
-    return servers.connect(
-        server -> {
-          out.println("Copying the groups of the server " + server);
-          out.flush();
-        });
+    return servers.connect(server -> {
+      out.println("Copying the groups of the server " + server);
+      out.flush();
+    });
   }
 }

@@ -82,12 +82,11 @@ class BackupDuringReshardTest {
   void aBackupFailsIfTheKeysMoveBetweenTwoOfItsGroups() throws Exception {
     ClusterBackup interrupted =
         ClusterBackup.of(new RemoteNode(client))
-            .onProgress(
-                progress -> {
-                  if (progress.doneGroups() == 1) {
-                    reshard();
-                  }
-                });
+            .onProgress(progress -> {
+              if (progress.doneGroups() == 1) {
+                reshard();
+              }
+            });
     assertRefused(assertThrows(IOException.class, () -> interrupted.writeTo(backup)));
 
     ClusterBackup.of(new RemoteNode(client)).writeTo(backup);
@@ -111,12 +110,11 @@ class BackupDuringReshardTest {
 
     ClusterBackup interrupted =
         ClusterBackup.of(server.node())
-            .onProgress(
-                progress -> {
-                  if (progress.doneGroups() == 1) {
-                    reshard();
-                  }
-                });
+            .onProgress(progress -> {
+              if (progress.doneGroups() == 1) {
+                reshard();
+              }
+            });
     String reason = assertThrows(IOException.class, () -> interrupted.writeTo(backup)).getMessage();
     assertTrue(reason.contains("has moved data"), reason);
     assertFalse(Files.exists(backup));
@@ -154,11 +152,10 @@ class BackupDuringReshardTest {
   }
 
   private void reshard() {
-    assertDoesNotThrow(
-        () ->
-            Conditions.await(
-                "the end of the move",
-                () -> text(call("JOURNEY", "RESHARD")).startsWith(Store.RESHARDED)));
+    assertDoesNotThrow(() ->
+        Conditions.await(
+            "the end of the move",
+            () -> text(call("JOURNEY", "RESHARD")).startsWith(Store.RESHARDED)));
   }
 
   private static String text(Answer answer) {

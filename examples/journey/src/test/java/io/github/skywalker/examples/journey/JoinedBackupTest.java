@@ -98,12 +98,11 @@ class JoinedBackupTest {
         RedisClient.connector(null).connect(servers.address(1), 20_000)) {
       ClusterBackup backup =
           ClusterBackup.of(new RemoteNode(server))
-              .onProgress(
-                  progress -> {
-                    if (progress.doneGroups() == 2) { // The catalog counts too.
-                      assertDoesNotThrow(() -> servers.reshard(1));
-                    }
-                  });
+              .onProgress(progress -> {
+                if (progress.doneGroups() == 2) { // The catalog counts too.
+                  assertDoesNotThrow(() -> servers.reshard(1));
+                }
+              });
 
       IOException failure = assertThrows(IOException.class, () -> backup.writeTo(target));
       assertTrue(failure.getMessage().contains(BackupRules.KEYS_MOVE), failure.getMessage());
@@ -115,12 +114,11 @@ class JoinedBackupTest {
     ClusterBackup.of(servers.node(1)).writeTo(directory.resolve("undisturbed"));
     ClusterBackup backup =
         ClusterBackup.of(servers.node(1))
-            .onProgress(
-                progress -> {
-                  if (progress.doneGroups() == 1) {
-                    assertDoesNotThrow(() -> servers.reshard(2));
-                  }
-                });
+            .onProgress(progress -> {
+              if (progress.doneGroups() == 1) {
+                assertDoesNotThrow(() -> servers.reshard(2));
+              }
+            });
     Path target = directory.resolve("disturbed");
     IOException failure = assertThrows(IOException.class, () -> backup.writeTo(target));
     assertTrue(failure.getMessage().contains("has moved data"), failure.getMessage());

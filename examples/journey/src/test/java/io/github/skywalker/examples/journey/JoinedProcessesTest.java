@@ -92,13 +92,10 @@ class JoinedProcessesTest {
             rows ->
                 rows.size() == 3
                     && rows.stream()
-                        .allMatch(
-                            row ->
-                                Arrays.stream(members)
-                                    .allMatch(
-                                        server ->
-                                            row.contains(
-                                                address(server) + " (" + ZONES.charAt(server)))));
+                        .allMatch(row ->
+                            Arrays.stream(members)
+                                .allMatch(server ->
+                                    row.contains(address(server) + " (" + ZONES.charAt(server)))));
   }
 
   private static String find(String pattern, String text) {

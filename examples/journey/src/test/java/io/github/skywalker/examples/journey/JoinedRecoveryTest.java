@@ -160,9 +160,8 @@ class JoinedRecoveryTest {
         "three voting replicas of each group",
         () ->
             groups(node).stream()
-                .allMatch(
-                    group ->
-                        group.replicas().stream().filter(Layout.Replica::isVoting).count() == 3));
+                .allMatch(group ->
+                    group.replicas().stream().filter(Layout.Replica::isVoting).count() == 3));
   }
 
   private void addTwoServers(JoinedServers servers) throws Exception {

@@ -214,10 +214,9 @@ final class LocalCluster implements AutoCloseable {
   private static int freeBasePort() {
     int[] offsets =
         IntStream.range(0, NODES)
-            .flatMap(
-                node ->
-                    IntStream.of(0, Addresses.CLIENT_PORT_OFFSET, AdminPages.PORT_OFFSET)
-                        .map(offset -> node + offset))
+            .flatMap(node ->
+                IntStream.of(0, Addresses.CLIENT_PORT_OFFSET, AdminPages.PORT_OFFSET)
+                    .map(offset -> node + offset))
             .toArray();
     return FreePorts.findBase(offsets);
   }

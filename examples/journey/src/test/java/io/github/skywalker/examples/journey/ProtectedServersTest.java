@@ -215,12 +215,11 @@ class ProtectedServersTest {
       lines.add(line);
       running.add(ProgramRun.start(directory, Map.of(), Releases.jar(), Main.class, line));
     }
-    closer.register(
-        () -> {
-          for (ProgramRun server : running) {
-            server.close();
-          }
-        });
+    closer.register(() -> {
+      for (ProgramRun server : running) {
+        server.close();
+      }
+    });
     running.get(0).awaitOutput("listens for clients");
     await(ports.get(0), "SET count 0", "OK");
     run("certificates --dir tls --cluster journey-managed --node localhost --client app", 0, "");

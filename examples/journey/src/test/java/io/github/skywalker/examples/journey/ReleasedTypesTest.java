@@ -167,11 +167,10 @@ class ReleasedTypesTest {
   static void awaitNewestMachineVersion(RedisClient client) {
     for (String key : List.of("{1}undone", "{2}undone")) { // These keys are in different groups.
       Await.slowly(60, "the newest version of the machine")
-          .until(
-              () -> {
-                KeyDump.send(client, "EVAL", ReleasedTypesWriter.UNDONE_SCRIPT, "1", key);
-                return call(client, "DEL", key).equals("0");
-              });
+          .until(() -> {
+            KeyDump.send(client, "EVAL", ReleasedTypesWriter.UNDONE_SCRIPT, "1", key);
+            return call(client, "DEL", key).equals("0");
+          });
     }
   }
 

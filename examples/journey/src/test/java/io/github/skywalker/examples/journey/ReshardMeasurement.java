@@ -66,17 +66,16 @@ class ReshardMeasurement {
 
     Probe(RawClient client, Supplier<String> pipeline, IntFunction<String> repliesInRound) {
       task =
-          new FutureTask<>(
-              () -> {
-                while (!isStopped) {
-                  long began = System.nanoTime();
-                  client.send(pipeline.get());
-                  client.expect(repliesInRound.apply(rounds.get() + 1));
-                  longestNanos.accumulate(System.nanoTime() - began);
-                  rounds.incrementAndGet();
-                }
-                return null;
-              });
+          new FutureTask<>(() -> {
+            while (!isStopped) {
+              long began = System.nanoTime();
+              client.send(pipeline.get());
+              client.expect(repliesInRound.apply(rounds.get() + 1));
+              longestNanos.accumulate(System.nanoTime() - began);
+              rounds.incrementAndGet();
+            }
+            return null;
+          });
       new Thread(task).start();
     }
 
@@ -109,10 +108,9 @@ class ReshardMeasurement {
               .forEach(i -> pipeline.append("SET key%d %0100d\r\n".formatted(i, i)));
           random
               .ints(SCORES, 0, MEMBERS)
-              .forEach(
-                  i ->
-                      pipeline.append(
-                          "ZADD {a}large %d member%d\r\n".formatted(random.nextInt(MEMBERS), i)));
+              .forEach(i ->
+                  pipeline.append(
+                      "ZADD {a}large %d member%d\r\n".formatted(random.nextInt(MEMBERS), i)));
           return pipeline.toString();
         },
         round -> "+OK\r\n".repeat(WRITES) + ":0\r\n".repeat(SCORES));
@@ -151,10 +149,8 @@ class ReshardMeasurement {
         new InetSocketAddress(
             InetAddress.getLoopbackAddress(), ports.get(server) + Addresses.CLIENT_PORT_OFFSET);
     Await.slowly(120, "server " + server)
-        .until(
-            () ->
-                Files.readString(directory.resolve(server + ".log"))
-                    .contains("listens for clients"));
+        .until(() ->
+            Files.readString(directory.resolve(server + ".log")).contains("listens for clients"));
     RawClient client = new RawClient(address, PATIENCE);
     closer.register(client::close);
     Conditions.await("server " + server, () -> client.call("EVAL return 0").equals("$-1"));

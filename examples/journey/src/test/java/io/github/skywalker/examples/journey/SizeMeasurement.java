@@ -164,11 +164,10 @@ class SizeMeasurement {
         long resident = server.peakMebibytes();
         server.stop();
         double restart =
-            seconds(
-                () -> {
-                  server.start();
-                  return server.client.call("DBSIZE").equals(":" + keys);
-                });
+            seconds(() -> {
+              server.start();
+              return server.client.call("DBSIZE").equals(":" + keys);
+            });
         System.out.printf(
             Locale.ROOT,
             "| %s | %,d | %,.0f | %,.0f | %,d | %,d | %.1f | %.1f |%n",

@@ -95,10 +95,9 @@ final class ControlPlane {
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();
-    Scenario.inBackground(
-        () -> {
-          throw new IOException("The exit status is " + process.waitFor() + ": " + log);
-        });
+    Scenario.inBackground(() -> {
+      throw new IOException("The exit status is " + process.waitFor() + ": " + log);
+    });
   }
 
   /** Returns a command that knows only this control plane. */

@@ -21,29 +21,26 @@ final class Load {
   private volatile long longestNanos;
 
   private Load(IntConsumer write) {
-    Scenario.inBackground(
-        () -> {
-          while (true) {
-            long start = System.nanoTime();
-            write.accept(writes.get() + 1);
-            longestNanos = Math.max(longestNanos, System.nanoTime() - start);
-            writes.incrementAndGet();
-            Thread.sleep(50);
-          }
-        });
+    Scenario.inBackground(() -> {
+      while (true) {
+        long start = System.nanoTime();
+        write.accept(writes.get() + 1);
+        longestNanos = Math.max(longestNanos, System.nanoTime() - start);
+        writes.incrementAndGet();
+        Thread.sleep(50);
+      }
+    });
   }
 
   /** Writes a new key each time, and reads an earlier one. */
   static Load onMap(Client client) {
     SharedMap map = Coordination.open(client.group("coordination"), "load").map();
-    return new Load(
-        number -> {
-          var unused = map.put("load/" + number, "value " + number).join();
-          for (int earlier : new int[] {1, Math.max(1, number - 1), (number + 1) / 2}) {
-            assertEquals(
-                "value " + earlier, map.get("load/" + earlier).join().orElseThrow().value());
-          }
-        });
+    return new Load(number -> {
+      var unused = map.put("load/" + number, "value " + number).join();
+      for (int earlier : new int[] {1, Math.max(1, number - 1), (number + 1) / 2}) {
+        assertEquals("value " + earlier, map.get("load/" + earlier).join().orElseThrow().value());
+      }
+    });
   }
 
   /** Deposits 1 in an account of each tenant, and compares the balance with the count. */
@@ -51,12 +48,11 @@ final class Load {
     for (String tenant : tenants) {
       assertEquals("alice 0", execute(client.get(), tenant, "open alice"));
     }
-    return new Load(
-        number -> {
-          for (String tenant : tenants) {
-            assertEquals("alice " + number, execute(client.get(), tenant, "deposit alice 1"));
-          }
-        });
+    return new Load(number -> {
+      for (String tenant : tenants) {
+        assertEquals("alice " + number, execute(client.get(), tenant, "deposit alice 1"));
+      }
+    });
   }
 
   private static String execute(Client client, String tenant, String command) {

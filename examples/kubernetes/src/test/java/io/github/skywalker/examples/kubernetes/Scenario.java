@@ -85,20 +85,19 @@ final class Scenario {
   public static void main(String[] arguments) {
     Path programs = Path.of(arguments[1]);
     Path directory = Path.of(arguments[2]);
-    inBackground(
-        () -> {
-          switch (arguments[0]) {
-            case "deployment" ->
-                new Scenario(programs, directory, "reports", "reports-peers").deployment();
-            case "statefulset" ->
-                new Scenario(programs, directory, "reports", "reports-peers").statefulSet();
-            case "ledger" -> new Scenario(programs, directory, "ledger", "ledger").ledger();
-            case "zones" -> new Scenario(programs, directory, "ledger", "ledger").zones();
-            case "strategy" -> new Scenario(programs, directory, "ledger", "ledger").strategy();
-            default -> throw new IllegalArgumentException(arguments[0]);
-          }
-          Runtime.getRuntime().halt(0);
-        });
+    inBackground(() -> {
+      switch (arguments[0]) {
+        case "deployment" ->
+            new Scenario(programs, directory, "reports", "reports-peers").deployment();
+        case "statefulset" ->
+            new Scenario(programs, directory, "reports", "reports-peers").statefulSet();
+        case "ledger" -> new Scenario(programs, directory, "ledger", "ledger").ledger();
+        case "zones" -> new Scenario(programs, directory, "ledger", "ledger").zones();
+        case "strategy" -> new Scenario(programs, directory, "ledger", "ledger").strategy();
+        default -> throw new IllegalArgumentException(arguments[0]);
+      }
+      Runtime.getRuntime().halt(0);
+    });
   }
 
   /** Runs a task whose failure ends the scenario. */

@@ -19,11 +19,8 @@ final class KubernetesTest {
             .dropWhile(line -> !line.equals("args:"))
             .skip(1)
             .takeWhile(line -> line.startsWith("- "))
-            .map(
-                line ->
-                    line.substring(2)
-                        .replace("$(POD)", "ledger-2")
-                        .replace("$(NAMESPACE)", "default"))
+            .map(line ->
+                line.substring(2).replace("$(POD)", "ledger-2").replace("$(NAMESPACE)", "default"))
             .toArray(String[]::new);
 
     CommandLine.ParseResult server = Main.program().parseArgs(arguments).subcommand();

@@ -296,21 +296,18 @@ final class UpgradeTest {
     Await.slowly(PATIENCE_SECONDS, path + " of node " + node)
         .pollInterval(Duration.ofMillis(200))
         .ignoreExceptionsInstanceOf(IOException.class)
-        .untilAsserted(
-            () -> {
-              HttpURLConnection request =
-                  (HttpURLConnection)
-                      URI.create("http://" + admin(node) + path)
-                          .toURL()
-                          .openConnection(Proxy.NO_PROXY);
-              try {
-                request.setRequestMethod(method);
-                request.setRequestProperty("Authorization", "Bearer " + TOKEN);
-                assertEquals(HttpURLConnection.HTTP_OK, request.getResponseCode(), nodes::logs);
-              } finally {
-                request.disconnect();
-              }
-            });
+        .untilAsserted(() -> {
+          HttpURLConnection request =
+              (HttpURLConnection)
+                  URI.create("http://" + admin(node) + path).toURL().openConnection(Proxy.NO_PROXY);
+          try {
+            request.setRequestMethod(method);
+            request.setRequestProperty("Authorization", "Bearer " + TOKEN);
+            assertEquals(HttpURLConnection.HTTP_OK, request.getResponseCode(), nodes::logs);
+          } finally {
+            request.disconnect();
+          }
+        });
   }
 
   private String address(int node) {

@@ -166,12 +166,11 @@ final class WalkThroughTest {
 
   private void awaitWatched(String line, String expected) {
     Await.slowly(PATIENCE_SECONDS, line)
-        .untilAsserted(
-            () ->
-                assertEquals(
-                    expected,
-                    Files.readString(directory.resolve(line)),
-                    Files.readString(directory.resolve(line + " errors"))));
+        .untilAsserted(() ->
+            assertEquals(
+                expected,
+                Files.readString(directory.resolve(line)),
+                Files.readString(directory.resolve(line + " errors"))));
   }
 
   private void follow(String text) throws Exception {
@@ -305,10 +304,9 @@ final class WalkThroughTest {
             .filter(line -> line.contains(" ledger "))
             .toList();
     return IntStream.rangeClosed(1, NODES)
-        .mapToObj(
-            node ->
-                Long.toString(
-                    tenants.stream().filter(line -> line.contains(addressOf(node) + " (")).count()))
+        .mapToObj(node ->
+            Long.toString(
+                tenants.stream().filter(line -> line.contains(addressOf(node) + " (")).count()))
         .collect(Collectors.joining(" | "));
   }
 

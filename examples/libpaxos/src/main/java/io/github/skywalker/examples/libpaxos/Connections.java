@@ -103,14 +103,13 @@ final class Connections {
   /** Runs a task on a new thread, and closes its socket afterwards. */
   static Thread inBackground(Closeable socket, Task task) {
     Thread thread =
-        new Thread(
-            () -> {
-              try (socket) {
-                task.run();
-              } catch (IOException | InterruptedException end) {
-                log.debug("A connection has ended: {}", end.toString());
-              }
-            });
+        new Thread(() -> {
+          try (socket) {
+            task.run();
+          } catch (IOException | InterruptedException end) {
+            log.debug("A connection has ended: {}", end.toString());
+          }
+        });
     thread.setDaemon(true);
     thread.start();
     return thread;

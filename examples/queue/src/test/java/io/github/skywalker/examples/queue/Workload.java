@@ -123,10 +123,9 @@ final class Workload implements AutoCloseable {
   /** Waits for a condition. Throws if a producer or a worker has failed. */
   void await(String what, BooleanSupplier condition) {
     Await.slowly(120, what)
-        .until(
-            () ->
-                loops.stream().anyMatch(CompletableFuture::isCompletedExceptionally)
-                    || condition.getAsBoolean());
+        .until(() ->
+            loops.stream().anyMatch(CompletableFuture::isCompletedExceptionally)
+                || condition.getAsBoolean());
     loops.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
   }
 
@@ -146,11 +145,10 @@ final class Workload implements AutoCloseable {
     long done = acknowledged.size();
     assertEquals(Map.of(State.DONE, done, State.DEAD, enqueued.size() - done), counts());
     assertEquals(enqueued, attempts.keySet());
-    attempts.forEach(
-        (id, seen) -> {
-          int last = acknowledged.contains(id) ? seen.size() : TRIES;
-          assertEquals(Set.copyOf(List.of(1, 2, 3).subList(0, last)), seen, "the leases of " + id);
-        });
+    attempts.forEach((id, seen) -> {
+      int last = acknowledged.contains(id) ? seen.size() : TRIES;
+      assertEquals(Set.copyOf(List.of(1, 2, 3).subList(0, last)), seen, "the leases of " + id);
+    });
   }
 
   private Map<State, Long> counts() {

@@ -88,12 +88,11 @@ final class Deployment implements AutoCloseable {
 
   /** Holds back all bytes between a worker and the others, or lets them pass again. */
   void cut(int worker, boolean isCut) {
-    relays.forEach(
-        (ends, relay) -> {
-          if (ends.contains(worker)) {
-            relay.block(isCut);
-          }
-        });
+    relays.forEach((ends, relay) -> {
+      if (ends.contains(worker)) {
+        relay.block(isCut);
+      }
+    });
   }
 
   @Override

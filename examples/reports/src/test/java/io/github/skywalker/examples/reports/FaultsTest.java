@@ -46,11 +46,10 @@ class FaultsTest {
   private void awaitAccepted(String what, Predicate<Store.Request> wanted) {
     int known = store.outcomes().size();
     Await.slowly(120, what)
-        .until(
-            () ->
-                store.outcomes().stream()
-                    .skip(known)
-                    .anyMatch(each -> each.isAccepted() && wanted.test(each.request())));
+        .until(() ->
+            store.outcomes().stream()
+                .skip(known)
+                .anyMatch(each -> each.isAccepted() && wanted.test(each.request())));
   }
 
   private void awaitSuccessor(Victim victim) {

@@ -141,13 +141,12 @@ final class Pods implements AutoCloseable {
     Map<String, String> variables = manifest.environment(name);
     // The pods share one computer, on which each would find the same address.
     variables.replace("SKYWALKER_ADDRESS", "", address + ":" + manifest.peerPort());
-    variables.replaceAll(
-        (variable, value) ->
-            value.equals(manifest.mountPath())
-                ? directory.resolve("data-" + pod).toString()
-                : value
-                    .replace("0.0.0.0", address)
-                    .replace(manifest.secretPath(), secret.folder().toString()));
+    variables.replaceAll((variable, value) ->
+        value.equals(manifest.mountPath())
+            ? directory.resolve("data-" + pod).toString()
+            : value
+                .replace("0.0.0.0", address)
+                .replace(manifest.secretPath(), secret.folder().toString()));
     command.environment().putAll(variables);
     processes.start(pod, command);
   }
@@ -155,12 +154,11 @@ final class Pods implements AutoCloseable {
   /** Other pods resolve only the name of the service, and a pod of a StatefulSet below it. */
   private void publish() throws IOException {
     StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n");
-    names.forEach(
-        (pod, name) -> {
-          hosts.append(network).append(pod).append(' ').append(manifest.service());
-          hosts.append(manifest.isStateful() ? " " + name + "." + manifest.service() : "");
-          hosts.append('\n');
-        });
+    names.forEach((pod, name) -> {
+      hosts.append(network).append(pod).append(' ').append(manifest.service());
+      hosts.append(manifest.isStateful() ? " " + name + "." + manifest.service() : "");
+      hosts.append('\n');
+    });
     Path next = Files.writeString(directory.resolve("hosts.next"), hosts);
     Files.move(next, directory.resolve("hosts"), ATOMIC_MOVE);
   }

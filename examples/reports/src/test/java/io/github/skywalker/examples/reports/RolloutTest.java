@@ -84,14 +84,13 @@ class RolloutTest {
   private static void awaitBothJobs(Store store) {
     int known = store.outcomes().size();
     Await.slowly(60, "both jobs")
-        .until(
-            () ->
-                store.outcomes().stream()
-                        .skip(known)
-                        .map(each -> each.request().job())
-                        .distinct()
-                        .count()
-                    == 2);
+        .until(() ->
+            store.outcomes().stream()
+                    .skip(known)
+                    .map(each -> each.request().job())
+                    .distinct()
+                    .count()
+                == 2);
   }
 
   private void work(Store.Request request) {

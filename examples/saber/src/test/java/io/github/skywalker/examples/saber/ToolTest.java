@@ -89,10 +89,8 @@ class ToolTest {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPorts.get(id - 1));
         Path log = directory.resolve(name + "-" + id + ".log");
         Await.slowly(90, log.toString())
-            .until(
-                () ->
-                    Files.readString(log).contains("has an admin page")
-                        && Probe.isServing(address));
+            .until(() ->
+                Files.readString(log).contains("has an admin page") && Probe.isServing(address));
       }
     }
 
@@ -207,12 +205,10 @@ class ToolTest {
         new String(last.getData("/after-restore", false, null), StandardCharsets.UTF_8));
     create(last, "/after-recovery");
     Await.slowly(60, "the list of servers")
-        .untilAsserted(
-            () -> {
-              String config = new String(last.getConfig(false, null), StandardCharsets.UTF_8);
-              assertTrue(
-                  config.contains(third.members.get(0)) && !config.contains("server.2"), config);
-            });
+        .untilAsserted(() -> {
+          String config = new String(last.getConfig(false, null), StandardCharsets.UTF_8);
+          assertTrue(config.contains(third.members.get(0)) && !config.contains("server.2"), config);
+        });
     last.close();
   }
 }

@@ -130,13 +130,12 @@ class UpgradeTest {
     cluster.awaitServing();
     assertTrue(cluster.ask(server, "envi").contains("saber-" + program.version()));
     load.awaitRounds();
-    load.exclusively(
-        () -> {
-          List<String> first = dump(cluster, 1);
-          assertIterableEquals(first, dump(cluster, 2));
-          assertIterableEquals(first, dump(cluster, 3));
-          return null;
-        });
+    load.exclusively(() -> {
+      List<String> first = dump(cluster, 1);
+      assertIterableEquals(first, dump(cluster, 2));
+      assertIterableEquals(first, dump(cluster, 3));
+      return null;
+    });
   }
 
   private static void stop(ProcessCluster cluster, int server) throws InterruptedException {
@@ -148,11 +147,10 @@ class UpgradeTest {
   private static List<String> dump(ProcessCluster cluster, int server) throws Exception {
     try (ZooKeeper client =
         new ZooKeeper("127.0.0.1:" + cluster.address(server).getPort(), 30_000, event -> {})) {
-      return Await.connected(
-          () -> {
-            client.sync(ROOT);
-            return TreeDump.of(client, ROOT);
-          });
+      return Await.connected(() -> {
+        client.sync(ROOT);
+        return TreeDump.of(client, ROOT);
+      });
     }
   }
 

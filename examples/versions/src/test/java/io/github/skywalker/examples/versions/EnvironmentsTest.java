@@ -92,9 +92,8 @@ class EnvironmentsTest {
     assumeTrue(
         CLASS_PATH.contains("skywalker-paxos"), "Maven makes no jars before the phase \"package\"");
     return Stream.of(CLASS_PATH.split(File.pathSeparator, -1))
-        .filter(
-            entry ->
-                ofLibraries != (entry.endsWith("-tests.jar") || Files.isDirectory(Path.of(entry))))
+        .filter(entry ->
+            ofLibraries != (entry.endsWith("-tests.jar") || Files.isDirectory(Path.of(entry))))
         .collect(Collectors.joining(File.pathSeparator));
   }
 

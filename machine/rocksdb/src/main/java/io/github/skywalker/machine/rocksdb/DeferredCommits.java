@@ -137,30 +137,28 @@ final class DeferredCommits {
 
   /** Skips a machine that is busy. Thread: the timer of the budget. */
   void commitIfOld() {
-    ifIdle(
-        () -> {
-          if (!database.isUsable()) {
-            finish();
-          } else if (age == Age.NEW) {
-            age = Age.SEEN_BY_TIMER;
-          } else if (isOpen()) {
-            commitIfPossible();
-          } else if (age != Age.NONE) {
-            budget.postpone(this);
-          }
-        });
+    ifIdle(() -> {
+      if (!database.isUsable()) {
+        finish();
+      } else if (age == Age.NEW) {
+        age = Age.SEEN_BY_TIMER;
+      } else if (isOpen()) {
+        commitIfPossible();
+      } else if (age != Age.NONE) {
+        budget.postpone(this);
+      }
+    });
   }
 
   /** Commits also if that opens the database. Thread: the timer of the budget. */
   void commitForSpace() {
-    ifIdle(
-        () -> {
-          if (database.isUsable()) {
-            commitIfPossible();
-          } else {
-            finish();
-          }
-        });
+    ifIdle(() -> {
+      if (database.isUsable()) {
+        commitIfPossible();
+      } else {
+        finish();
+      }
+    });
   }
 
   private void commitIfPossible() {

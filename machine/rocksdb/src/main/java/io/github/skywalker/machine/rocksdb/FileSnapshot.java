@@ -42,12 +42,11 @@ final class FileSnapshot implements Checkpoint.Snapshot {
     this.database = database;
     this.links = links;
     this.linked =
-        database.afterCommit(
-            db -> {
-              db.link(links);
-              db.space.setCaptured(TableFiles.shared(MoreFiles.listFiles(links)));
-              return db;
-            });
+        database.afterCommit(db -> {
+          db.link(links);
+          db.space.setCaptured(TableFiles.shared(MoreFiles.listFiles(links)));
+          return db;
+        });
   }
 
   /** Returns the directory with the database in a checkpoint; null if it has none. */

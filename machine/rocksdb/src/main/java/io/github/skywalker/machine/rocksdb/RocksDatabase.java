@@ -293,16 +293,15 @@ public final class RocksDatabase implements AutoCloseable {
     return () -> {
       try {
         var unused =
-            handle.use(
-                db -> {
-                  files.markOwner();
-                  db.writer.write(changes, instance);
-                  unwritten = null;
-                  if (completes) {
-                    db.writer.startFlush(); // The files may have the incomplete state.
-                  }
-                  return true;
-                });
+            handle.use(db -> {
+              files.markOwner();
+              db.writer.write(changes, instance);
+              unwritten = null;
+              if (completes) {
+                db.writer.startFlush(); // The files may have the incomplete state.
+              }
+              return true;
+            });
       } catch (IOException error) {
         throw fail(error);
       }
@@ -327,11 +326,10 @@ public final class RocksDatabase implements AutoCloseable {
                   open.writer.startFlush();
                   return true;
                 })
-            .exceptionally(
-                failure -> {
-                  log.warn("{} cannot be flushed: {}", files, failure.getMessage());
-                  return false;
-                });
+            .exceptionally(failure -> {
+              log.warn("{} cannot be flushed: {}", files, failure.getMessage());
+              return false;
+            });
   }
 
   /** Writes all commits to files, and waits until they are durable. */
@@ -339,11 +337,10 @@ public final class RocksDatabase implements AutoCloseable {
     await(writing);
     try {
       var unused =
-          handle.use(
-              db -> {
-                db.writer.flush();
-                return true;
-              });
+          handle.use(db -> {
+            db.writer.flush();
+            return true;
+          });
     } catch (IOException error) {
       throw failIfDamaged(error);
     }

@@ -200,14 +200,13 @@ final class RocksFiles {
     budget.remove(this);
     reader.cancelCompaction();
     space.deleted.cancel();
-    guard.close(
-        () -> {
-          reader.close();
-          flushAndClose();
-          space.deleted.close();
-          options.close();
-          nativePath.close();
-        });
+    guard.close(() -> {
+      reader.close();
+      flushAndClose();
+      space.deleted.close();
+      options.close();
+      nativePath.close();
+    });
   }
 
   private void flushAndClose() {

@@ -39,11 +39,10 @@ final class RocksGuard {
   }
 
   void call(Call call) throws IOException {
-    use(
-        () -> {
-          call.run();
-          return true;
-        });
+    use(() -> {
+      call.run();
+      return true;
+    });
   }
 
   <T extends @Nullable Object> T use(Use<T> action) throws IOException {

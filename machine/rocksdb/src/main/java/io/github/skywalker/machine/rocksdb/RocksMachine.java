@@ -120,10 +120,8 @@ public abstract class RocksMachine<C, Q, R>
     return Stream.<Class<?>>iterate(
             getClass(), type -> type != RocksMachine.class, Class::getSuperclass)
         .flatMap(type -> Stream.of(type.getDeclaredMethods()))
-        .anyMatch(
-            method ->
-                method.getName().equals(name)
-                    && Arrays.equals(method.getParameterTypes(), parameters));
+        .anyMatch(method ->
+            method.getName().equals(name) && Arrays.equals(method.getParameterTypes(), parameters));
   }
 
   /**
@@ -319,11 +317,10 @@ public abstract class RocksMachine<C, Q, R>
       return Optional.empty();
     }
     SnapshotQuery.Answering answering = state -> codecs.answer(() -> answer(query.get(), state));
-    return afterCommit(
-        () ->
-            commits.isBetweenInstances()
-                ? Optional.of(new SnapshotQuery(database, answering))
-                : Optional.empty());
+    return afterCommit(() ->
+        commits.isBetweenInstances()
+            ? Optional.of(new SnapshotQuery(database, answering))
+            : Optional.empty());
   }
 
   @Override

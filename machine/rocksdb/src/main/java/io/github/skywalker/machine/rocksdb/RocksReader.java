@@ -69,28 +69,25 @@ final class RocksReader {
   }
 
   private boolean isEmpty() throws IOException {
-    return guard.use(
-        () -> {
-          try (RocksIterator disk = db.newIterator()) {
-            disk.seekToFirst();
-            disk.status();
-            return !disk.isValid();
-          }
-        });
+    return guard.use(() -> {
+      try (RocksIterator disk = db.newIterator()) {
+        disk.seekToFirst();
+        disk.status();
+        return !disk.isValid();
+      }
+    });
   }
 
   byte @Nullable [] get(byte[] key, @Nullable Snapshot snapshot, boolean fillsCache)
       throws IOException {
-    return guard.<byte @Nullable []>use(
-        () -> {
-          if (snapshot == null) {
-            return db.get(key);
-          }
-          try (ReadOptions reading =
-              new ReadOptions().setSnapshot(snapshot).setFillCache(fillsCache)) {
-            return db.get(reading, key);
-          }
-        });
+    return guard.<byte @Nullable []>use(() -> {
+      if (snapshot == null) {
+        return db.get(key);
+      }
+      try (ReadOptions reading = new ReadOptions().setSnapshot(snapshot).setFillCache(fillsCache)) {
+        return db.get(reading, key);
+      }
+    });
   }
 
   /** Like {@link RocksDatabase#page}, for the records of a snapshot. */
@@ -102,14 +99,13 @@ final class RocksReader {
     if (limit <= 0 || !Keys.isBefore(from, to)) {
       return List.of();
     }
-    return guard.use(
-        () -> {
-          try (ReadOptions reading = new ReadOptions().setSnapshot(snapshot).setFillCache(false)) {
-            return new PageReader(new Span(from, to, false), limit, new Changes())
-                .read(db, reading)
-                .rows();
-          }
-        });
+    return guard.use(() -> {
+      try (ReadOptions reading = new ReadOptions().setSnapshot(snapshot).setFillCache(false)) {
+        return new PageReader(new Span(from, to, false), limit, new Changes())
+            .read(db, reading)
+            .rows();
+      }
+    });
   }
 
   /** Like {@link RocksDatabase#page}, for the stored records with some changes. */
@@ -119,24 +115,23 @@ final class RocksReader {
       return List.of();
     }
     PageReader reader = new PageReader(span, limit, changes);
-    return guard.use(
-        () -> {
-          try (ReadOptions reading =
-              new ReadOptions()
-                  .setSnapshot(snapshot)
-                  .setMaxSkippableInternalKeys(Tombstones.TOLERATED)) {
-            if (snapshot != null && limit > FEW_ROWS) {
-              reading.setFillCache(false).setReadaheadSize(READ_AHEAD_BYTES);
-            }
-            return reader.read(db, reading).rows();
-          } catch (RocksDBException failure) {
-            Status status = failure.getStatus();
-            if (status == null || status.getCode() != Status.Code.Incomplete) {
-              throw failure;
-            }
-            return readOverTombstones(reader, snapshot);
-          }
-        });
+    return guard.use(() -> {
+      try (ReadOptions reading =
+          new ReadOptions()
+              .setSnapshot(snapshot)
+              .setMaxSkippableInternalKeys(Tombstones.TOLERATED)) {
+        if (snapshot != null && limit > FEW_ROWS) {
+          reading.setFillCache(false).setReadaheadSize(READ_AHEAD_BYTES);
+        }
+        return reader.read(db, reading).rows();
+      } catch (RocksDBException failure) {
+        Status status = failure.getStatus();
+        if (status == null || status.getCode() != Status.Code.Incomplete) {
+          throw failure;
+        }
+        return readOverTombstones(reader, snapshot);
+      }
+    });
   }
 
   private List<Row> readOverTombstones(PageReader reader, @Nullable Snapshot snapshot)
@@ -154,34 +149,31 @@ final class RocksReader {
     if (space.waitsForCheckpoints()) {
       return; // Further slow reads ask again.
     }
-    guard.call(
-        () -> {
-          writer.requireNoBackgroundError(); // The compaction begins with a flush.
-          background.beginWait(); // Each read of the range is slow until then.
-          try {
-            db.compactRange(db.getDefaultColumnFamily(), from, to, compacting);
-          } finally {
-            background.endWait();
-          }
-        });
+    guard.call(() -> {
+      writer.requireNoBackgroundError(); // The compaction begins with a flush.
+      background.beginWait(); // Each read of the range is slow until then.
+      try {
+        db.compactRange(db.getDefaultColumnFamily(), from, to, compacting);
+      } finally {
+        background.endWait();
+      }
+    });
   }
 
   Snapshot snapshot() throws IOException {
-    return guard.use(
-        () -> {
-          Snapshot snapshot = db.getSnapshot();
-          snapshots.add(snapshot);
-          return snapshot;
-        });
+    return guard.use(() -> {
+      Snapshot snapshot = db.getSnapshot();
+      snapshots.add(snapshot);
+      return snapshot;
+    });
   }
 
   void release(Snapshot snapshot) {
-    guard.ifOpen(
-        () -> {
-          if (snapshots.remove(snapshot)) {
-            db.releaseSnapshot(snapshot);
-          }
-        });
+    guard.ifOpen(() -> {
+      if (snapshots.remove(snapshot)) {
+        db.releaseSnapshot(snapshot);
+      }
+    });
   }
 
   /** Ends a running compaction, so that the database can be closed. */

@@ -26,12 +26,11 @@ public final class RocksSnapshot implements AutoCloseable {
   RocksSnapshot(RocksDatabase database) {
     this.database = database;
     this.moment =
-        database.afterCommit(
-            db -> {
-              Moment taken = new Moment(db.reader, db.reader.snapshot());
-              database.handle().hold(); // A snapshot ends with its RocksDB.
-              return taken;
-            });
+        database.afterCommit(db -> {
+          Moment taken = new Moment(db.reader, db.reader.snapshot());
+          database.handle().hold(); // A snapshot ends with its RocksDB.
+          return taken;
+        });
   }
 
   /** Like {@link RocksDatabase#get}. */
@@ -86,11 +85,10 @@ public final class RocksSnapshot implements AutoCloseable {
   public void close() {
     if (!closed.getAndSet(true)) {
       var unused =
-          moment.thenAccept(
-              taken -> {
-                taken.reader.release(taken.snapshot);
-                database.handle().release();
-              });
+          moment.thenAccept(taken -> {
+            taken.reader.release(taken.snapshot);
+            database.handle().release();
+          });
     }
   }
 }

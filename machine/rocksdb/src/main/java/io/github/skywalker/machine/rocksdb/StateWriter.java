@@ -102,12 +102,11 @@ final class StateWriter implements AutoCloseable {
     List<Row> rows = batch;
     batch = new ArrayList<>();
     batchBytes = 0;
-    writer.add(
-        () -> {
-          for (Row row : rows) {
-            write(row);
-          }
-        });
+    writer.add(() -> {
+      for (Row row : rows) {
+        write(row);
+      }
+    });
   }
 
   private void write(Row row) throws RocksDBException {
@@ -131,15 +130,14 @@ final class StateWriter implements AutoCloseable {
       table = null;
       tableBytes = 0;
       String name = nameOf(tables);
-      ingester.add(
-          () -> {
-            full.finish();
-            full.close();
-            unfinished.remove(full);
-            try (IngestExternalFileOptions moving = new IngestExternalFileOptions()) {
-              db.ingestExternalFile(List.of(name), moving.setMoveFiles(true));
-            }
-          });
+      ingester.add(() -> {
+        full.finish();
+        full.close();
+        unfinished.remove(full);
+        try (IngestExternalFileOptions moving = new IngestExternalFileOptions()) {
+          db.ingestExternalFile(List.of(name), moving.setMoveFiles(true));
+        }
+      });
     }
   }
 

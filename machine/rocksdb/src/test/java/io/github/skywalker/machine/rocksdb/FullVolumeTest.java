@@ -184,12 +184,11 @@ class FullVolumeTest {
             .until(
                 () ->
                     commands.stream()
-                        .map(
-                            each ->
-                                nodes
-                                    .get(0)
-                                    .propose(groupOf(each), CODECS.command(each))
-                                    .orTimeout(60, TimeUnit.SECONDS))
+                        .map(each ->
+                            nodes
+                                .get(0)
+                                .propose(groupOf(each), CODECS.command(each))
+                                .orTimeout(60, TimeUnit.SECONDS))
                         .toList()
                         .stream()
                         .map(CompletableFuture::join)
@@ -269,11 +268,10 @@ class FullVolumeTest {
           nodes
               .get(0)
               .propose(keys % groups, CODECS.command("put " + keys + PADDING))
-              .thenAccept(
-                  result -> {
-                    refused.addAndGet(result.status() == Status.OK && isRefusal(result) ? 1 : 0);
-                    places.release();
-                  });
+              .thenAccept(result -> {
+                refused.addAndGet(result.status() == Status.OK && isRefusal(result) ? 1 : 0);
+                places.release();
+              });
       leastFree = Math.min(leastFree, freeBytes(members.get(0)));
     }
     assertTrue(leastFree > RESERVE_BYTES / 16, leastFree + " bytes were left");

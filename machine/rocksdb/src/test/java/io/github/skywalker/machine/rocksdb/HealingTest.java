@@ -183,12 +183,11 @@ class HealingTest {
   private CompletableFuture<ProposeResult> propose(String verb, String key, String rest) {
     return table
         .propose(CODECS.command(verb + " " + key + rest))
-        .whenComplete(
-            (result, failure) -> {
-              if (failure == null && result.status() == Status.OK && isDone(result)) {
-                acknowledged.add(key);
-              }
-            });
+        .whenComplete((result, failure) -> {
+          if (failure == null && result.status() == Status.OK && isDone(result)) {
+            acknowledged.add(key);
+          }
+        });
   }
 
   private static boolean isDone(ProposeResult result) {
@@ -416,20 +415,19 @@ class HealingTest {
     victim.requireNoRepair();
 
     Await.slowly(90, "the repair")
-        .until(
-            () -> {
-              try (Client reader = Client.connect(victim.address)) {
-                assertEquals(
-                    all,
-                    CODECS.result(
-                        reader
-                            .group(HealingProcess.TYPE)
-                            .query(CODECS.query(all), ReadConsistency.LOCAL)
-                            .join()));
-              }
-              return victim.ask("repairs", "").contains("DAMAGED_FILE=1")
-                  && victim.ask("state", "").equals("SERVING");
-            });
+        .until(() -> {
+          try (Client reader = Client.connect(victim.address)) {
+            assertEquals(
+                all,
+                CODECS.result(
+                    reader
+                        .group(HealingProcess.TYPE)
+                        .query(CODECS.query(all), ReadConsistency.LOCAL)
+                        .join()));
+          }
+          return victim.ask("repairs", "").contains("DAMAGED_FILE=1")
+              && victim.ask("state", "").equals("SERVING");
+        });
     victim.await("has", all, all);
   }
 

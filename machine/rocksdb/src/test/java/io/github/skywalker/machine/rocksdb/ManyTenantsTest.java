@@ -147,17 +147,16 @@ class ManyTenantsTest {
     return CODECS
         .on(client.group("tenant-" + tenant))
         .propose("")
-        .whenComplete(
-            (count, failure) -> {
-              long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunAt);
-              slowestMillis.accumulateAndGet(millis, Math::max);
-              if (failure == null) {
-                counts.incrementAndGet(tenant);
-              } else {
-                failures.add("tenant " + tenant + ": " + failure);
-              }
-              ended.incrementAndGet();
-            });
+        .whenComplete((count, failure) -> {
+          long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunAt);
+          slowestMillis.accumulateAndGet(millis, Math::max);
+          if (failure == null) {
+            counts.incrementAndGet(tenant);
+          } else {
+            failures.add("tenant " + tenant + ": " + failure);
+          }
+          ended.incrementAndGet();
+        });
   }
 
   /** Makes a call for each of the first tenants, 32 at a time. */
@@ -169,13 +168,12 @@ class ManyTenantsTest {
       window.acquire();
       var unused =
           call.apply(tenant)
-              .whenComplete(
-                  (result, failure) -> {
-                    if (failure != null) {
-                      failures.add("tenant " + tenant + ": " + failure);
-                    }
-                    window.release();
-                  });
+              .whenComplete((result, failure) -> {
+                if (failure != null) {
+                  failures.add("tenant " + tenant + ": " + failure);
+                }
+                window.release();
+              });
       if ((tenant + 1) % 1_000 == 0) {
         progress((tenant + 1) + " tenants");
       }

@@ -241,16 +241,15 @@ class OpenDatabasesTest {
   @Test
   void moreThreadsThanPlacesLoseNoCommit() {
     IntStream.range(0, 4)
-        .mapToObj(
-            number ->
-                CompletableFuture.runAsync(
-                    () -> {
-                      for (int instance = 1; instance <= 15; instance++) {
-                        write(number, instance);
-                        assertEquals(number + " at " + instance, read(number));
-                      }
-                    },
-                    task -> new Thread(task).start()))
+        .mapToObj(number ->
+            CompletableFuture.runAsync(
+                () -> {
+                  for (int instance = 1; instance <= 15; instance++) {
+                    write(number, instance);
+                    assertEquals(number + " at " + instance, read(number));
+                  }
+                },
+                task -> new Thread(task).start()))
         .toList()
         .forEach(CompletableFuture::join);
   }

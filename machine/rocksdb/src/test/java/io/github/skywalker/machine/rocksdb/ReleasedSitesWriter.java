@@ -107,11 +107,10 @@ final class ReleasedSitesWriter {
     if (catalog.layout().group(TARGET).orElseThrow().hasMember(east)) {
       get(catalog.moveReplica(TARGET, east, west));
     }
-    await(
-        () ->
-            !catalog.layout().group(TARGET).orElseThrow().hasMember(east)
-                && catalog.layout().groups().stream()
-                    .allMatch(group -> group.move().isEmpty() && !group.lacksReplicas()));
+    await(() ->
+        !catalog.layout().group(TARGET).orElseThrow().hasMember(east)
+            && catalog.layout().groups().stream()
+                .allMatch(group -> group.move().isEmpty() && !group.lacksReplicas()));
     get(catalog.pauseMoves());
   }
 

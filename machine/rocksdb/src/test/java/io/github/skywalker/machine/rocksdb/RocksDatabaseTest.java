@@ -205,12 +205,11 @@ class RocksDatabaseTest {
 
     Await.slowly(60, "a single small file")
         .pollInterval(Duration.ofMillis(1))
-        .until(
-            () -> {
-              assertEquals(List.of("stays=1"), texts(database.page(bytes("s"), bytes("t"), 10)));
-              List<Path> tables = tables(0);
-              return tables.size() == 1 && tables.get(0).toFile().length() < 5000;
-            });
+        .until(() -> {
+          assertEquals(List.of("stays=1"), texts(database.page(bytes("s"), bytes("t"), 10)));
+          List<Path> tables = tables(0);
+          return tables.size() == 1 && tables.get(0).toFile().length() < 5000;
+        });
   }
 
   @Test

@@ -387,11 +387,10 @@ class RocksFilesTest {
 
   private static Future<?> start(Call call) {
     FutureTask<Boolean> task =
-        new FutureTask<>(
-            () -> {
-              call.run();
-              return true;
-            });
+        new FutureTask<>(() -> {
+          call.run();
+          return true;
+        });
     new Thread(task).start();
     return task;
   }

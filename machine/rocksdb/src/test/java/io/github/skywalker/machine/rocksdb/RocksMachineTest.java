@@ -165,9 +165,8 @@ class RocksMachineTest {
             });
     List<Execution> batch =
         Stream.of("0", "1", "0")
-            .map(
-                function ->
-                    Execution.of(0, 1, 1, ByteBuffer.wrap(CODECS.command(function)), Instant.EPOCH))
+            .map(function ->
+                Execution.of(0, 1, 1, ByteBuffer.wrap(CODECS.command(function)), Instant.EPOCH))
             .toList();
     Exception thrown =
         assertThrows(IllegalStateException.class, () -> machine.executeEach(batch, output -> {}));
@@ -245,12 +244,11 @@ class RocksMachineTest {
 
   @Test
   void aLargeRangeIsReadAndDeletedWhole() throws Exception {
-    machine.run(
-        state -> {
-          for (int i = 10_000; i < 20_000; i++) {
-            state.put(bytes("n" + i), new byte[300]);
-          }
-        });
+    machine.run(state -> {
+      for (int i = 10_000; i < 20_000; i++) {
+        state.put(bytes("n" + i), new byte[300]);
+      }
+    });
     machine.run(state -> assertEquals(9999, state.range(bytes("n"), null, 9999).size()));
 
     machine.runAll(
@@ -270,12 +268,11 @@ class RocksMachineTest {
 
   @Test
   void aDescendingRangeStepsOverALargeDeletionThatIsNotWritten() throws Exception {
-    machine.run(
-        state -> {
-          for (int i = 10_000; i <= 12_002; i++) {
-            state.put(bytes("n" + i), bytes("v"));
-          }
-        });
+    machine.run(state -> {
+      for (int i = 10_000; i <= 12_002; i++) {
+        state.put(bytes("n" + i), bytes("v"));
+      }
+    });
     restart();
 
     machine.runAll(
@@ -306,13 +303,12 @@ class RocksMachineTest {
   @Test
   void arraysOfTheCommandAreNotSharedWithTheState() throws Exception {
     byte[] buffer = bytes("x");
-    machine.run(
-        state -> {
-          state.put(buffer, buffer);
-          buffer[0] = 'y';
-          state.get(bytes("x"))[0] = 'z';
-          state.range(bytes(""), null, 1).get(0).value()[0] = 'z';
-        });
+    machine.run(state -> {
+      state.put(buffer, buffer);
+      buffer[0] = 'y';
+      state.get(bytes("x"))[0] = 'z';
+      state.range(bytes(""), null, 1).get(0).value()[0] = 'z';
+    });
 
     assertEquals("[x=x]", machine.state());
   }
@@ -350,11 +346,10 @@ class RocksMachineTest {
   /** Does the work of the timer until RocksDB has all instances. */
   private static void awaitWritten(Scripted machine) {
     Await.slowly(60, "a commit")
-        .until(
-            () -> {
-              machine.files.budget.commits.commitOld();
-              return isWritten(machine);
-            });
+        .until(() -> {
+          machine.files.budget.commits.commitOld();
+          return isWritten(machine);
+        });
   }
 
   private static void awaitFreeHeap(Scripted machine, long bytes) {
@@ -537,10 +532,9 @@ class RocksMachineTest {
   void aRefusalWithoutAMessageHaltsNothing() throws Exception {
     assertTrue(
         machine
-            .refusal(
-                state -> {
-                  throw new RefusedException(null);
-                })
+            .refusal(state -> {
+              throw new RefusedException(null);
+            })
             .contains("refused"));
     machine.run(put("a", "1"));
   }

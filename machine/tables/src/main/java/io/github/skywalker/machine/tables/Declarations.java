@@ -156,14 +156,13 @@ final class Declarations {
   private void requireNoOtherState() {
     Stream.<Class<?>>iterate(machine, type -> type != TableMachine.class, Class::getSuperclass)
         .flatMap(type -> Stream.of(type.getDeclaredFields()))
-        .forEach(
-            field ->
-                checkState(
-                    !mayHoldState(field),
-                    "The field %s of %s would be lost at a restart. Keep the state in a table. If"
-                        + " the field is no state, declare it as transient",
-                    field.getName(),
-                    machineName()));
+        .forEach(field ->
+            checkState(
+                !mayHoldState(field),
+                "The field %s of %s would be lost at a restart. Keep the state in a table. If"
+                    + " the field is no state, declare it as transient",
+                field.getName(),
+                machineName()));
   }
 
   private static boolean mayHoldState(Field field) {

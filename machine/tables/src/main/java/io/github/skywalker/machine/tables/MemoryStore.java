@@ -37,11 +37,10 @@ final class MemoryStore implements Store, Calls.Steps, Checkpoint {
   @Override
   public void change(Consumer<Store> step) {
     var unused =
-        atomically(
-            store -> {
-              step.accept(store);
-              return true;
-            });
+        atomically(store -> {
+          step.accept(store);
+          return true;
+        });
   }
 
   @Override

@@ -56,11 +56,10 @@ final class BothStores implements AutoCloseable {
 
   void run(Consumer<Scripted> script) throws Exception {
     var unused =
-        call(
-            machine -> {
-              script.accept(machine);
-              return "";
-            });
+        call(machine -> {
+          script.accept(machine);
+          return "";
+        });
   }
 
   byte[] execute(byte[] command, Optional<MessageReply> reply) throws Exception {

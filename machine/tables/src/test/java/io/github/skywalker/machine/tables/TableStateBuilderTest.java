@@ -46,13 +46,12 @@ class TableStateBuilderTest {
       }
     }
     try (BothStores stores = new BothStores(directory)) {
-      stores.run(
-          machine -> {
-            machine.rows.put(new RowKey("a", 2), "two");
-            machine.rows.put(new RowKey("b", 1), "one");
-            machine.timers.set("soon", SOON);
-            machine.timers.set("late", SOON.plusSeconds(1));
-          });
+      stores.run(machine -> {
+        machine.rows.put(new RowKey("a", 2), "two");
+        machine.rows.put(new RowKey("b", 1), "one");
+        machine.timers.set("soon", SOON);
+        machine.timers.set("late", SOON.plusSeconds(1));
+      });
       String expected = BothStores.digestOf(stores.memory);
       stores.run(machine -> machine.append("not in the built state"));
 

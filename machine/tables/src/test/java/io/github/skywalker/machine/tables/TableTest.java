@@ -149,27 +149,25 @@ final class TableTest {
 
   @Test
   void anIterationSeesTheChangesThatItMakes() throws Exception {
-    both.run(
-        machine -> {
-          for (int i = 0; i < 20; i++) {
-            machine.log.put(i, "");
-          }
-        });
+    both.run(machine -> {
+      for (int i = 0; i < 20; i++) {
+        machine.log.put(i, "");
+      }
+    });
 
     String seen =
-        both.call(
-            machine -> {
-              List<Integer> keys = new ArrayList<>();
-              for (Row<Integer, String> row : machine.log.all()) {
-                keys.add(row.key());
-                if (row.key() >= 6 && row.key() < 20) {
-                  machine.log.delete(row.key());
-                  machine.log.delete(row.key() + 1);
-                  machine.log.put(100, "");
-                }
-              }
-              return keys;
-            });
+        both.call(machine -> {
+          List<Integer> keys = new ArrayList<>();
+          for (Row<Integer, String> row : machine.log.all()) {
+            keys.add(row.key());
+            if (row.key() >= 6 && row.key() < 20) {
+              machine.log.delete(row.key());
+              machine.log.delete(row.key() + 1);
+              machine.log.put(100, "");
+            }
+          }
+          return keys;
+        });
 
     assertEquals("[0, 1, 2, 3, 4, 5, 6, 8, 10, 12, 14, 16, 18, 100]", seen);
   }
@@ -203,11 +201,10 @@ final class TableTest {
     assertThrows(
         RefusedException.class,
         () ->
-            both.call(
-                machine -> {
-                  machine.append("lost");
-                  return "x".repeat(17 << 20);
-                }));
+            both.call(machine -> {
+              machine.append("lost");
+              return "x".repeat(17 << 20);
+            }));
 
     assertEquals("[]", both.log());
   }

@@ -80,11 +80,10 @@ final class TimersTest {
             assertThrows(
                 RefusedException.class,
                 () ->
-                    both.run(
-                        machine -> {
-                          machine.timers.set(key, time);
-                          throw new RefusedException("no");
-                        }));
+                    both.run(machine -> {
+                      machine.timers.set(key, time);
+                      throw new RefusedException("no");
+                    }));
         default -> {
           both.wakeUp(both.now.plusMillis(5), (machine, due) -> {});
           model.values().removeIf(due -> !due.isAfter(both.now));
@@ -168,12 +167,11 @@ final class TimersTest {
 
   @Test
   void aWakeUpFiresTenThousandTimers() throws Exception {
-    both.run(
-        machine -> {
-          for (int i = 10_000; i <= 20_000; i++) {
-            machine.timers.set("k" + i, Duration.ZERO);
-          }
-        });
+    both.run(machine -> {
+      for (int i = 10_000; i <= 20_000; i++) {
+        machine.timers.set("k" + i, Duration.ZERO);
+      }
+    });
 
     both.wakeUp(START.plusSeconds(1), (machine, key) -> {});
     both.wakeUp(START.plusSeconds(1), Scripted::append);

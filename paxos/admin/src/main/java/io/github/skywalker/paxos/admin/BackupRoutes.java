@@ -33,47 +33,43 @@ record BackupRoutes(Node node) {
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(Response.error(CONFLICT, refusal.get()));
     }
-    return orRefusal(
-        () ->
-            withStamp(
-                Map.of(
-                    "cluster",
-                    node.clusterName(),
-                    "managed",
-                    ClusterBackup.isManaged(node),
-                    "groups",
-                    node.groups(),
-                    "otherGroups",
-                    node.control().otherGroups().keySet())));
+    return orRefusal(() ->
+        withStamp(
+            Map.of(
+                "cluster",
+                node.clusterName(),
+                "managed",
+                ClusterBackup.isManaged(node),
+                "groups",
+                node.groups(),
+                "otherGroups",
+                node.control().otherGroups().keySet())));
   }
 
   CompletableFuture<Response> checkpoint(Parameters given) {
     int group = given.number("group");
-    return orRefusal(
-        () ->
-            ClusterBackup.isManaged(node)
-                ? node.control()
-                    .catalog()
-                    .checkpoint(group)
-                    .thenCompose(
-                        taken ->
-                            withStamp(Map.of("instance", taken.instance(), NODE, taken.nodeId())))
-                : ClusterBackup.checkpoint(node, group)
-                    .thenCompose(instance -> withStamp(Map.of("instance", instance))));
+    return orRefusal(() ->
+        ClusterBackup.isManaged(node)
+            ? node.control()
+                .catalog()
+                .checkpoint(group)
+                .thenCompose(
+                    taken -> withStamp(Map.of("instance", taken.instance(), NODE, taken.nodeId())))
+            : ClusterBackup.checkpoint(node, group)
+                .thenCompose(instance -> withStamp(Map.of("instance", instance))));
   }
 
   /** Asks the guard of the service, whose refusal also stops a tool that ignores the stamp. */
   private CompletableFuture<Response> withStamp(Map<String, Object> fields) {
     return node.control()
         .backupStamp()
-        .thenApply(
-            stamp -> {
-              Map<String, Object> all = new HashMap<>(fields);
-              if (!stamp.isEmpty()) {
-                all.put("stamp", stamp);
-              }
-              return Response.json(OK, all);
-            });
+        .thenApply(stamp -> {
+          Map<String, Object> all = new HashMap<>(fields);
+          if (!stamp.isEmpty()) {
+            all.put("stamp", stamp);
+          }
+          return Response.json(OK, all);
+        });
   }
 
   CompletableFuture<Response> piece(Parameters given) {
@@ -83,23 +79,21 @@ record BackupRoutes(Node node) {
     int file = given.number("file");
     long offset = given.longNumber("offset");
     int length = Math.min(given.number("length"), MAX_PIECE_BYTES);
-    return orRefusal(
-        () ->
-            (holder == 0
-                    ? node.control().readCheckpoint(group, instance, file, offset, length)
-                    : node.control()
-                        .catalog()
-                        .readCheckpoint(
-                            group, new Catalog.Taken(holder, instance), file, offset, length))
-                .thenApply(piece -> new Response(OK, "application/octet-stream", piece)));
+    return orRefusal(() ->
+        (holder == 0
+                ? node.control().readCheckpoint(group, instance, file, offset, length)
+                : node.control()
+                    .catalog()
+                    .readCheckpoint(
+                        group, new Catalog.Taken(holder, instance), file, offset, length))
+            .thenApply(piece -> new Response(OK, "application/octet-stream", piece)));
   }
 
   CompletableFuture<Response> importStep(byte[] step) {
-    return orRefusal(
-        () ->
-            node.control()
-                .importStep(step)
-                .thenApply(result -> new Response(OK, "application/octet-stream", result)));
+    return orRefusal(() ->
+        node.control()
+            .importStep(step)
+            .thenApply(result -> new Response(OK, "application/octet-stream", result)));
   }
 
   CompletableFuture<Response> lostMessages() {
@@ -133,12 +127,11 @@ record BackupRoutes(Node node) {
   }
 
   CompletableFuture<Response> outages() {
-    return orRefusal(
-        () ->
-            node.control()
-                .catalog()
-                .outages()
-                .thenApply(all -> Response.json(OK, Map.of("outages", json(all)))));
+    return orRefusal(() ->
+        node.control()
+            .catalog()
+            .outages()
+            .thenApply(all -> Response.json(OK, Map.of("outages", json(all)))));
   }
 
   private List<Map<String, Object>> json(List<Catalog.Outage> outages) {
@@ -170,12 +163,11 @@ record BackupRoutes(Node node) {
 
   CompletableFuture<Response> recover(Parameters given) {
     int group = given.number("group");
-    return orRefusal(
-        () ->
-            node.control()
-                .catalog()
-                .recoverGroup(group)
-                .thenApply(id -> Response.json(OK, Map.of("group", id))));
+    return orRefusal(() ->
+        node.control()
+            .catalog()
+            .recoverGroup(group)
+            .thenApply(id -> Response.json(OK, Map.of("group", id))));
   }
 
   private static CompletableFuture<Response> orRefusal(Supplier<CompletableFuture<Response>> call) {

@@ -101,9 +101,8 @@ final class ClusterWatch {
       answers.add(
           node.control()
               .report(member.nodeId(), GroupSelection.NONE)
-              .handle(
-                  (report, failure) ->
-                      new Answer(member, report, failure == null ? null : cause(failure))));
+              .handle((report, failure) ->
+                  new Answer(member, report, failure == null ? null : cause(failure))));
     }
     isSampling = true;
     var unused =
@@ -114,13 +113,12 @@ final class ClusterWatch {
                   update(answers.stream().map(CompletableFuture::join).toList());
                 },
                 thread)
-            .exceptionally(
-                failed -> {
-                  if (!thread.isShutdown()) { // Otherwise the answers have come after the close.
-                    log.warn(FAILURE, failed);
-                  }
-                  return null;
-                });
+            .exceptionally(failed -> {
+              if (!thread.isShutdown()) { // Otherwise the answers have come after the close.
+                log.warn(FAILURE, failed);
+              }
+              return null;
+            });
   }
 
   /** Returns the failure of a future without the wrapper that later stages add. */
@@ -229,11 +227,9 @@ final class ClusterWatch {
     Map<String, List<Double>> background = new LinkedHashMap<>();
     statistics
         .background()
-        .forEach(
-            (kind, job) ->
-                background.put(
-                    kind.name(),
-                    List.of(figures.background().getOrDefault(kind, 0.0), job.share())));
+        .forEach((kind, job) ->
+            background.put(
+                kind.name(), List.of(figures.background().getOrDefault(kind, 0.0), job.share())));
     json.put("background", background);
     return json;
   }

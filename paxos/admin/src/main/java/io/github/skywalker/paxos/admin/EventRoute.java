@@ -111,12 +111,11 @@ final class EventRoute {
       var unused =
           subscription
               .ended()
-              .whenComplete(
-                  (done, failure) -> {
-                    if (failure != null) {
-                      isDue.completeExceptionally(failure);
-                    }
-                  });
+              .whenComplete((done, failure) -> {
+                if (failure != null) {
+                  isDue.completeExceptionally(failure);
+                }
+              });
       return isDue
           .completeOnTimeout(true, WAIT_SECONDS, TimeUnit.SECONDS)
           .whenComplete((due, failure) -> subscription.close())

@@ -98,12 +98,11 @@ final class History {
     report
         .statistics()
         .background()
-        .forEach(
-            (kind, job) -> {
-              Duration earlier =
-                  before.report.statistics().background().getOrDefault(kind, job).worked();
-              background.put(kind, job.worked().minus(earlier).toNanos() / 1e9 / seconds);
-            });
+        .forEach((kind, job) -> {
+          Duration earlier =
+              before.report.statistics().background().getOrDefault(kind, job).worked();
+          background.put(kind, job.worked().minus(earlier).toNanos() / 1e9 / seconds);
+        });
     return new Figures(
         done / seconds,
         quantile(from, to, 0.5),

@@ -44,12 +44,9 @@ final class HolderRoutes {
     List<CompletableFuture<Answer>> answers =
         groups.stream().limit(MAX_GROUPS).map(name -> ask(node, name)).toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            all ->
-                response(
-                    answers.stream().map(CompletableFuture::join).toList(),
-                    groups.size(),
-                    withLocks));
+        .thenApply(all ->
+            response(
+                answers.stream().map(CompletableFuture::join).toList(), groups.size(), withLocks));
   }
 
   /** Whether a word is the name of a group, or of its shards. */

@@ -46,11 +46,10 @@ final class LayoutPage {
     List<Layout.Group> known = rows.layout().groups();
     List<Layout.Group> found =
         rows.find(search, onlyLacking)
-            .filter(
-                group ->
-                    host == 0
-                        || group.hasMember(host)
-                        || group.move().filter(move -> move.to() == host).isPresent())
+            .filter(group ->
+                host == 0
+                    || group.hasMember(host)
+                    || group.move().filter(move -> move.to() == host).isPresent())
             .sorted(
                 Comparator.comparingInt(LayoutPage::urgency)
                     .reversed()
@@ -73,11 +72,10 @@ final class LayoutPage {
             .map(group -> rows.placement(group).fields())
             .toList());
     return rows.moves(node.control(), Routes.PAGE)
-        .thenApply(
-            moves -> {
-              json.put("moves", moves.stream().map(Row::fields).toList());
-              return Response.json(json);
-            });
+        .thenApply(moves -> {
+          json.put("moves", moves.stream().map(Row::fields).toList());
+          return Response.json(json);
+        });
   }
 
   /** Returns the first zones, and the round trips between them. */
@@ -87,13 +85,12 @@ final class LayoutPage {
     List<Map<String, Object>> times =
         layout.roundTrips().stream()
             .filter(trip -> zones.contains(trip.zone()) && zones.contains(trip.otherZone()))
-            .map(
-                trip ->
-                    new Row()
-                        .with("zone", trip.zone())
-                        .with("otherZone", trip.otherZone())
-                        .with("micros", trip.time().toNanos() / 1_000)
-                        .fields())
+            .map(trip ->
+                new Row()
+                    .with("zone", trip.zone())
+                    .with("otherZone", trip.otherZone())
+                    .with("micros", trip.time().toNanos() / 1_000)
+                    .fields())
             .toList();
     return Map.of("zones", zones, "times", times);
   }

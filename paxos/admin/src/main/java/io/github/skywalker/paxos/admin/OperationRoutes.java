@@ -46,17 +46,16 @@ record OperationRoutes(Node node) {
         "warning", operation.warning(),
         "parameters",
             operation.parameters().stream()
-                .map(
-                    each ->
-                        Map.of(
-                            "name",
-                            each.name(),
-                            "help",
-                            each.help(),
-                            "kind",
-                            each.kind(),
-                            "optional",
-                            each.isOptional()))
+                .map(each ->
+                    Map.of(
+                        "name",
+                        each.name(),
+                        "help",
+                        each.help(),
+                        "kind",
+                        each.kind(),
+                        "optional",
+                        each.isOptional()))
                 .toList());
   }
 
@@ -82,18 +81,17 @@ record OperationRoutes(Node node) {
     Request request = new Request(operation, arguments, given.has(NODE) ? given.node(node) : 0);
     return request
         .runThrough(node)
-        .handle(
-            (report, failure) -> {
-              if (failure != null) {
-                return Response.error(CONFLICT, Request.reason(failure));
-              }
-              Map<String, Object> json = new LinkedHashMap<>();
-              json.put("ok", operation.isSuccess(report));
-              json.put("rows", report.rows().stream().map(Row::fields).toList());
-              json.put("missing", report.missing());
-              json.put("text", request.show(report) + request.complaint(report));
-              return Response.json(operation.isSuccess(report) ? OK : CONFLICT, json);
-            });
+        .handle((report, failure) -> {
+          if (failure != null) {
+            return Response.error(CONFLICT, Request.reason(failure));
+          }
+          Map<String, Object> json = new LinkedHashMap<>();
+          json.put("ok", operation.isSuccess(report));
+          json.put("rows", report.rows().stream().map(Row::fields).toList());
+          json.put("missing", report.missing());
+          json.put("text", request.show(report) + request.complaint(report));
+          return Response.json(operation.isSuccess(report) ? OK : CONFLICT, json);
+        });
   }
 
   /** Runs an operation for an address of version 0.2.0, and answers with text. */
@@ -101,12 +99,11 @@ record OperationRoutes(Node node) {
     Request request = new Request(Operations.named(name), List.of(arguments), target);
     return request
         .runThrough(node)
-        .handle(
-            (report, failure) ->
-                failure != null
-                    ? Response.text(CONFLICT, Request.reason(failure))
-                    : Response.text(
-                        request.operation().isSuccess(report) ? OK : CONFLICT,
-                        (request.show(report) + request.complaint(report)).strip()));
+        .handle((report, failure) ->
+            failure != null
+                ? Response.text(CONFLICT, Request.reason(failure))
+                : Response.text(
+                    request.operation().isSuccess(report) ? OK : CONFLICT,
+                    (request.show(report) + request.complaint(report)).strip()));
   }
 }

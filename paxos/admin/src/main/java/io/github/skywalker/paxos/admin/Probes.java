@@ -26,18 +26,17 @@ record Probes(Node node) {
    */
   CompletableFuture<Response> live() {
     return report()
-        .thenApply(
-            report -> {
-              int groups = report.statistics().groups().open();
-              if (report.isClosing()) {
-                return failed("The node is closed.");
-              }
-              return groups > 0
-                      && report.haltedGroups() == groups
-                      && node.groups().stream().allMatch(this::needsRestart)
-                  ? failed("All groups have halted:\n" + problems(report))
-                  : Response.text(HttpResponseStatus.OK, "live");
-            });
+        .thenApply(report -> {
+          int groups = report.statistics().groups().open();
+          if (report.isClosing()) {
+            return failed("The node is closed.");
+          }
+          return groups > 0
+                  && report.haltedGroups() == groups
+                  && node.groups().stream().allMatch(this::needsRestart)
+              ? failed("All groups have halted:\n" + problems(report))
+              : Response.text(HttpResponseStatus.OK, "live");
+        });
   }
 
   private boolean needsRestart(int group) {
@@ -60,27 +59,25 @@ record Probes(Node node) {
 
   private CompletableFuture<Response> answer(String word, Predicate<Health> passes) {
     return report()
-        .thenApply(
-            report -> {
-              if (report.isClosing()) {
-                return failed("The node is closed.");
-              }
-              Health health = node.health();
-              return passes.test(health)
-                  ? Response.text(HttpResponseStatus.OK, word)
-                  : failed(problems(health));
-            });
+        .thenApply(report -> {
+          if (report.isClosing()) {
+            return failed("The node is closed.");
+          }
+          Health health = node.health();
+          return passes.test(health)
+              ? Response.text(HttpResponseStatus.OK, word)
+              : failed(problems(health));
+        });
   }
 
   /** Says whether the node can be stopped without stopping a group. */
   CompletableFuture<Response> stoppable() {
     return node.control()
         .checkStop(node.self().nodeId())
-        .thenApply(
-            check ->
-                check.isSafe()
-                    ? Response.text(HttpResponseStatus.OK, check.toString())
-                    : failed(check.toString()));
+        .thenApply(check ->
+            check.isSafe()
+                ? Response.text(HttpResponseStatus.OK, check.toString())
+                : failed(check.toString()));
   }
 
   /**

@@ -89,9 +89,8 @@ record Problem(Level level, String title, String reason, String advice, List<Int
       return of(nodes.get(0), first);
     }
     Map<String, List<String>> byText = new LinkedHashMap<>();
-    byNode.forEach(
-        (node, problem) ->
-            byText.computeIfAbsent(problem.text(), text -> new ArrayList<>()).add(node));
+    byNode.forEach((node, problem) ->
+        byText.computeIfAbsent(problem.text(), text -> new ArrayList<>()).add(node));
     String reasons =
         byText.entrySet().stream()
             .limit(MAX_NAMES)
@@ -241,15 +240,14 @@ record Problem(Level level, String title, String reason, String advice, List<Int
             .filter(host -> host.state() == Layout.State.ACTIVE || host.replicas() > 0)
             .sorted(Comparator.comparing(Problem::address, Layout.NAME_ORDER))
             .collect(Collectors.groupingBy(Layout.Host::zone, TreeMap::new, Collectors.toList()));
-    down.forEach(
-        (zone, hosts) ->
-            problems.add(
-                new Problem(
-                    Level.ERROR,
-                    count(hosts, "node is", "nodes are") + " down in zone " + zone + ".",
-                    names(hosts, Problem::address),
-                    adviceForDown(layout, stopped),
-                    hosts.stream().limit(MAX_NAMES).map(host -> host.member().nodeId()).toList())));
+    down.forEach((zone, hosts) ->
+        problems.add(
+            new Problem(
+                Level.ERROR,
+                count(hosts, "node is", "nodes are") + " down in zone " + zone + ".",
+                names(hosts, Problem::address),
+                adviceForDown(layout, stopped),
+                hosts.stream().limit(MAX_NAMES).map(host -> host.member().nodeId()).toList())));
     List<Layout.Group> lacking =
         layout.groups().stream().filter(Layout.Group::lacksReplicas).toList();
     if (!lacking.isEmpty()) {

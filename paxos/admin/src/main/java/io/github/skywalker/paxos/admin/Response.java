@@ -89,11 +89,10 @@ record Response(HttpResponseStatus status, String type, byte[] content) {
             ? change.apply(all)
             : JSON_TEXT
                 .matcher(all)
-                .replaceAll(
-                    text ->
-                        Matcher.quoteReplacement(
-                            GSON.toJson(
-                                change.apply(JsonParser.parseString(text.group()).getAsString()))));
+                .replaceAll(text ->
+                    Matcher.quoteReplacement(
+                        GSON.toJson(
+                            change.apply(JsonParser.parseString(text.group()).getAsString()))));
     return new Response(status, type, changed.getBytes(StandardCharsets.UTF_8));
   }
 }

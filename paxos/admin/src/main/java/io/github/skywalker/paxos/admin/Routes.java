@@ -291,13 +291,12 @@ final class Routes {
         : result
             .exceptionally(Routes::failed)
             .thenApply(Response::status)
-            .thenApply(
-                status ->
-                    Response.text(
-                        status,
-                        status.equals(OK)
-                            ? word
-                            : "not " + word + "; a caller with a token gets the reason"));
+            .thenApply(status ->
+                Response.text(
+                    status,
+                    status.equals(OK)
+                        ? word
+                        : "not " + word + "; a caller with a token gets the reason"));
   }
 
   private Response state(Parameters parameters, Given given) {
@@ -319,11 +318,10 @@ final class Routes {
     return node.control()
         .report(parameters.number("node"), selection)
         .thenApply(report -> Response.json(json(report)))
-        .exceptionally(
-            failure -> {
-              Throwable cause = ClusterWatch.cause(failure);
-              return Response.json(Map.of("refusal", Request.reason(cause)));
-            });
+        .exceptionally(failure -> {
+          Throwable cause = ClusterWatch.cause(failure);
+          return Response.json(Map.of("refusal", Request.reason(cause)));
+        });
   }
 
   private Map<String, Object> json(NodeReport report) {

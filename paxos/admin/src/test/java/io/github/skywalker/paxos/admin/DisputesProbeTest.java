@@ -106,11 +106,10 @@ final class DisputesProbeTest {
       assertEquals("0", disputes(server));
 
       Await.seconds(60)
-          .until(
-              () -> {
-                first.propose(GROUP, new byte[1]).join();
-                return LocalReplica.of(first, GROUP).report().dispute().isPresent();
-              });
+          .until(() -> {
+            first.propose(GROUP, new byte[1]).join();
+            return LocalReplica.of(first, GROUP).report().dispute().isPresent();
+          });
       assertEquals("1", disputes(server));
       assertTrue(get(server, "/health/disputes?timeout=20s").startsWith("HTTP/1.1 200 "));
       assertTrue(get(server, "/health/disputes/../../metrics").startsWith("HTTP/1.1 421 "));

@@ -183,22 +183,21 @@ final class ManagedPageTest {
     awaitCount("#consumers tbody tr", FeedStatistics.MAX_REPORTED);
     awaitCount(".backlogs img", 0);
     Await.seconds(30)
-        .untilAsserted(
-            () -> {
-              FeedStatistics sent =
-                  cluster
-                      .node(1)
-                      .control()
-                      .report(cluster.id(0), GroupSelection.NONE)
-                      .join()
-                      .statistics()
-                      .feeds();
-              assertEquals(6 + 3 * FeedStatistics.MAX_REPORTED, sent.consumerLag());
-              assertEquals(2, sent.unanswered());
-              assertEquals(
-                  node.statistics().feeds().consumers().subList(0, FeedStatistics.MAX_REPORTED),
-                  sent.consumers());
-            });
+        .untilAsserted(() -> {
+          FeedStatistics sent =
+              cluster
+                  .node(1)
+                  .control()
+                  .report(cluster.id(0), GroupSelection.NONE)
+                  .join()
+                  .statistics()
+                  .feeds();
+          assertEquals(6 + 3 * FeedStatistics.MAX_REPORTED, sent.consumerLag());
+          assertEquals(2, sent.unanswered());
+          assertEquals(
+              node.statistics().feeds().consumers().subList(0, FeedStatistics.MAX_REPORTED),
+              sent.consumers());
+        });
     picture("feeds", 1280, 3600);
     browser.setScreen(390, 844, true, false);
     browser.await("document.documentElement.scrollWidth <= 390");
@@ -536,22 +535,21 @@ final class ManagedPageTest {
         ? CompletableFuture.failedFuture(new NodeException(Status.UNAVAILABLE, "not connected"))
         : real.control()
             .report(real.self().nodeId(), shown)
-            .thenApply(
-                own ->
-                    new NodeReport(
-                        new Member(id, "db" + id, 7001),
-                        own.libraryVersion(),
-                        own.uptime(),
-                        false,
-                        0,
-                        0,
-                        0,
-                        own.statistics(),
-                        List.of(),
-                        own.foundGroups(),
-                        own.shownGroups(),
-                        List.of(),
-                        List.of()));
+            .thenApply(own ->
+                new NodeReport(
+                    new Member(id, "db" + id, 7001),
+                    own.libraryVersion(),
+                    own.uptime(),
+                    false,
+                    0,
+                    0,
+                    0,
+                    own.statistics(),
+                    List.of(),
+                    own.foundGroups(),
+                    own.shownGroups(),
+                    List.of(),
+                    List.of()));
   }
 
   private static <T> T replacing(

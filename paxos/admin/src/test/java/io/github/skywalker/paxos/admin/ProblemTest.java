@@ -22,17 +22,16 @@ final class ProblemTest {
   private static List<Problem> problems(int nodes, int down, int notVoting) {
     List<Layout.Host> hosts =
         IntStream.rangeClosed(1, nodes)
-            .mapToObj(
-                id ->
-                    new Layout.Host(
-                        new Member(id, "db" + (11 - id), 7001),
-                        "a",
-                        Layout.State.ACTIVE,
-                        id > down,
-                        1,
-                        Optional.empty(),
-                        false,
-                        Optional.empty()))
+            .mapToObj(id ->
+                new Layout.Host(
+                    new Member(id, "db" + (11 - id), 7001),
+                    "a",
+                    Layout.State.ACTIVE,
+                    id > down,
+                    1,
+                    Optional.empty(),
+                    false,
+                    Optional.empty()))
             .toList();
     List<Layout.Replica> replicas =
         IntStream.rangeClosed(1, 3)

@@ -76,14 +76,12 @@ final class LackingMembers {
     stored = found;
     ByteBuffer pairs = ByteBuffer.allocate(found.size() * 2 * Integer.BYTES);
     found.forEach((node, group) -> pairs.putInt(node).putInt(group));
-    writer.execute(
-        () -> {
-          try {
-            DurableFiles.write(disk, file, pairs.array());
-          } catch (IOException failed) {
-            log.warn(
-                "After a restart, this witness may not warn of members that lack values.", failed);
-          }
-        });
+    writer.execute(() -> {
+      try {
+        DurableFiles.write(disk, file, pairs.array());
+      } catch (IOException failed) {
+        log.warn("After a restart, this witness may not warn of members that lack values.", failed);
+      }
+    });
   }
 }

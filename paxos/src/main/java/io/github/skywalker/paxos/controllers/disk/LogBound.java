@@ -142,11 +142,10 @@ final class LogBound {
         end ->
             loops
                 .ofGroup(id)
-                .execute(
-                    () -> {
-                      probe.exceedsLogBound(id);
-                      checkpoints.shortenLog(upTo);
-                      checkpoints.afterRunning(end);
-                    }));
+                .execute(() -> {
+                  probe.exceedsLogBound(id);
+                  checkpoints.shortenLog(upTo);
+                  checkpoints.afterRunning(end);
+                }));
   }
 }

@@ -98,10 +98,9 @@ final class ReplayBound {
         end ->
             loops
                 .ofGroup(replay.group)
-                .execute(
-                    () -> {
-                      checkpoints.shortenReplay();
-                      checkpoints.afterRunning(end);
-                    }));
+                .execute(() -> {
+                  checkpoints.shortenReplay();
+                  checkpoints.afterRunning(end);
+                }));
   }
 }

@@ -427,10 +427,9 @@ public final class VolumeKeeper {
         end ->
             loops
                 .ofGroup(order.group())
-                .execute(
-                    () -> {
-                      call.run();
-                      checkpoints.afterRunning(end);
-                    }));
+                .execute(() -> {
+                  call.run();
+                  checkpoints.afterRunning(end);
+                }));
   }
 }

@@ -127,14 +127,13 @@ public final class WitnessLog implements WitnessRetention {
     }
     return lackingMembers(group)
         .findFirst()
-        .map(
-            node ->
-                "node "
-                    + labels.ofNode(node)
-                    + " lacks values that this witness does not keep, so it can catch up only from"
-                    + " another full member. Keep that member running, and start or replace node "
-                    + labels.ofNode(node)
-                    + ". A larger NodeOptions.maxLogBytes bridges a longer outage")
+        .map(node ->
+            "node "
+                + labels.ofNode(node)
+                + " lacks values that this witness does not keep, so it can catch up only from"
+                + " another full member. Keep that member running, and start or replace node "
+                + labels.ofNode(node)
+                + ". A larger NodeOptions.maxLogBytes bridges a longer outage")
         .orElse(null);
   }
 

@@ -168,14 +168,13 @@ public final class GroupTotals {
     FeedStatus feed = group.feed(); // After the progress, which shows whether it is final.
     List<Lag> lags = new ArrayList<>();
     feed.consumers()
-        .forEach(
-            (name, position) ->
-                lags.add(
-                    new Lag(
-                        name,
-                        id,
-                        feed.newest().number() - position.number(),
-                        Math.max(0, feed.oldest().number() - position.number()))));
+        .forEach((name, position) ->
+            lags.add(
+                new Lag(
+                    name,
+                    id,
+                    feed.newest().number() - position.number(),
+                    Math.max(0, feed.oldest().number() - position.number()))));
     List<Backlog> backlogs = new ArrayList<>();
     group
         .unansweredMessages()

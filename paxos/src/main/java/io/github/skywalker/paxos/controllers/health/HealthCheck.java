@@ -322,9 +322,8 @@ public final class HealthCheck {
   /** See {@link Health#brokenGroups}. */
   SortedSet<Integer> brokenGroups() {
     SortedSet<Integer> broken =
-        idsOf(
-            each ->
-                (each.life().isStopped() || each.status().hangs()) && factsOf(each).isBroken(self));
+        idsOf(each ->
+            (each.life().isStopped() || each.status().hangs()) && factsOf(each).isBroken(self));
     managed.unopened().filter(Unopened::isBroken).forEach(each -> broken.add(each.group()));
     return broken;
   }

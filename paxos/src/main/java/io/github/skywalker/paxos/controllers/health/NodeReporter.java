@@ -152,13 +152,12 @@ public final class NodeReporter {
       found.removeIf(
           group -> !wanted.isEmpty() && !Integer.toString(group.id()).startsWith(wanted));
     } else {
-      found.removeIf(
-          group ->
-              !(requireNonNullElse(labels.group(group.id()), "")
-                      + "\n"
-                      + ExceptionText.withoutMessages(reasons.getOrDefault(group.id(), "")))
-                  .toLowerCase(Locale.ROOT)
-                  .contains(wanted));
+      found.removeIf(group ->
+          !(requireNonNullElse(labels.group(group.id()), "")
+                  + "\n"
+                  + ExceptionText.withoutMessages(reasons.getOrDefault(group.id(), "")))
+              .toLowerCase(Locale.ROOT)
+              .contains(wanted));
     }
     return found;
   }

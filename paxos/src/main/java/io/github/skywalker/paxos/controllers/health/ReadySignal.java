@@ -39,15 +39,14 @@ public final class ReadySignal {
   /** Returns a future that completes when the node is ready. Thread: any. */
   public CompletableFuture<Void> await() {
     CompletableFuture<Void> future = CallbackFuture.completedBy(callbacks);
-    loop.execute(
-        () -> {
-          waiting.add(future);
-          if (ended) {
-            end();
-          } else if (waiting.size() == 1) {
-            look();
-          }
-        });
+    loop.execute(() -> {
+      waiting.add(future);
+      if (ended) {
+        end();
+      } else if (waiting.size() == 1) {
+        look();
+      }
+    });
     return future;
   }
 
@@ -78,14 +77,13 @@ public final class ReadySignal {
 
   private void complete(@Nullable NodeException failure) {
     for (CompletableFuture<Void> future : waiting) {
-      callbacks.execute(
-          () -> {
-            if (failure == null) {
-              future.complete(null);
-            } else {
-              future.completeExceptionally(failure);
-            }
-          });
+      callbacks.execute(() -> {
+        if (failure == null) {
+          future.complete(null);
+        } else {
+          future.completeExceptionally(failure);
+        }
+      });
     }
     waiting.clear();
   }

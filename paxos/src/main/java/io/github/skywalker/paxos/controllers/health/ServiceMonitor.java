@@ -119,15 +119,14 @@ public final class ServiceMonitor {
       pauseNanos = Math.min(pauseNanos * GROWTH, MAX_PAUSE_NANOS);
     }
     StringJoiner problems = new StringJoiner("; ");
-    found.forEach(
-        (finding, groups) -> {
-          SortedSet<Integer> named = new TreeSet<>(groups);
-          named.retainAll(lasting);
-          if (!named.isEmpty()) {
-            problems.add(
-                NodeLabels.named(Health.Problem.of(named, finding.reason()), labels).toString());
-          }
-        });
+    found.forEach((finding, groups) -> {
+      SortedSet<Integer> named = new TreeSet<>(groups);
+      named.retainAll(lasting);
+      if (!named.isEmpty()) {
+        problems.add(
+            NodeLabels.named(Health.Problem.of(named, finding.reason()), labels).toString());
+      }
+    });
     String line =
         "For {} s, this node has not been able to serve {} of its groups. Proposals and"
             + " linearizable reads wait. {}";

@@ -60,18 +60,16 @@ public final class StartProgress {
     }
     found.entrySet().stream()
         .max(Comparator.comparingInt(each -> each.getValue().size()))
-        .map(
-            commonest ->
-                String.format(
-                    "Open groups: %s. Groups that are not ready: %s. The commonest reason: %s",
-                    openGroups.getAsInt(),
-                    found.values().stream().mapToInt(Set::size).sum(),
-                    commonest.getKey().reason()))
+        .map(commonest ->
+            String.format(
+                "Open groups: %s. Groups that are not ready: %s. The commonest reason: %s",
+                openGroups.getAsInt(),
+                found.values().stream().mapToInt(Set::size).sum(),
+                commonest.getKey().reason()))
         .filter(state -> !state.equals(lastState))
-        .ifPresent(
-            state -> {
-              lastState = state;
-              log.info("This node has been starting for {} s. {}", seconds, state);
-            });
+        .ifPresent(state -> {
+          lastState = state;
+          log.info("This node has been starting for {} s. {}", seconds, state);
+        });
   }
 }

@@ -75,14 +75,13 @@ public final class StatisticsCodec {
         .forEach((status, count) -> out.putResults(status.name(), count));
     statistics
         .background()
-        .forEach(
-            (kind, job) ->
-                out.putBackground(
-                    kind.name(),
-                    JobTotals.newBuilder()
-                        .setWorkedNanos(job.worked().toNanos())
-                        .setShare(job.share())
-                        .build()));
+        .forEach((kind, job) ->
+            out.putBackground(
+                kind.name(),
+                JobTotals.newBuilder()
+                    .setWorkedNanos(job.worked().toNanos())
+                    .setShare(job.share())
+                    .build()));
     for (Queue queue : statistics.queues()) {
       out.addQueues(
           QueueTotals.newBuilder()
@@ -188,9 +187,8 @@ public final class StatisticsCodec {
         in.getConsumerLag(),
         in.getUnanswered(),
         in.getConsumersList().stream()
-            .map(
-                lag ->
-                    new Lag(lag.getConsumer(), lag.getGroup(), lag.getEvents(), lag.getDeleted()))
+            .map(lag ->
+                new Lag(lag.getConsumer(), lag.getGroup(), lag.getEvents(), lag.getDeleted()))
             .toList(),
         in.getTargetsList().stream()
             .map(each -> new Backlog(each.getTarget(), each.getGroup(), each.getMessages()))

@@ -101,11 +101,10 @@ final class ClosingHandOver {
    * @return completes when other nodes lead all groups that can be handed over, or the time is over
    */
   CompletableFuture<Void> begin() {
-    loop.execute(
-        () -> {
-          addLed(group -> true);
-          look();
-        });
+    loop.execute(() -> {
+      addLed(group -> true);
+      look();
+    });
     return over;
   }
 

@@ -144,13 +144,12 @@ public final class LinkWatch {
         heartbeats.transfers() != Heartbeats.Transfers.NONE
             ? TimeUnit.NANOSECONDS.toMillis(leaseNanos / 3)
             : 0;
-    reports.forEach(
-        (node, report) -> {
-          Integer millis = report.delayMillis().get(self);
-          if (millis != null && millis >= excusedMillis) {
-            delays.put(node, millis);
-          }
-        });
+    reports.forEach((node, report) -> {
+      Integer millis = report.delayMillis().get(self);
+      if (millis != null && millis >= excusedMillis) {
+        delays.put(node, millis);
+      }
+    });
     long shortestHold = HOLD_LEASES * leaseNanos;
     long longestHold = shortestHold << MAX_DOUBLINGS;
     if (delays.size() < 2 || !Majority.isReached(delays.size(), reports.size())) {
@@ -193,21 +192,20 @@ public final class LinkWatch {
     Set<Links.Link> avoided = new LinkedHashSet<>();
     Set<Integer> slow = new TreeSet<>();
     Set<Integer> catchingUp = new TreeSet<>();
-    reports.forEach(
-        (node, report) -> {
-          for (int other : report.cut()) {
-            avoided.add(Links.Link.of(node, other));
-            if (!report.reached().contains(other) && running.contains(other)) {
-              cut.add(Links.Link.of(node, other));
-            }
-          }
-          if (report.isCatchingUp()) {
-            catchingUp.add(node);
-          }
-          if (report.isSlow()) {
-            slow.add(node);
-          }
-        });
+    reports.forEach((node, report) -> {
+      for (int other : report.cut()) {
+        avoided.add(Links.Link.of(node, other));
+        if (!report.reached().contains(other) && running.contains(other)) {
+          cut.add(Links.Link.of(node, other));
+        }
+      }
+      if (report.isCatchingUp()) {
+        catchingUp.add(node);
+      }
+      if (report.isSlow()) {
+        slow.add(node);
+      }
+    });
     return new Links(
         cut,
         avoided,
@@ -219,15 +217,13 @@ public final class LinkWatch {
 
   private static Set<Links.Link> unreached(Map<Integer, LinkReport> reports, Set<Integer> running) {
     Set<Links.Link> pairs = new LinkedHashSet<>();
-    reports.forEach(
-        (node, report) ->
-            running.stream()
-                .filter(
-                    other ->
-                        !other.equals(node)
-                            && !report.reached().isEmpty()
-                            && !report.reached().contains(other))
-                .forEach(other -> pairs.add(Links.Link.of(node, other))));
+    reports.forEach((node, report) ->
+        running.stream()
+            .filter(other ->
+                !other.equals(node)
+                    && !report.reached().isEmpty()
+                    && !report.reached().contains(other))
+            .forEach(other -> pairs.add(Links.Link.of(node, other))));
     return pairs;
   }
 }

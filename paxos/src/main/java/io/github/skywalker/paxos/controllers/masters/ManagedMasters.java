@@ -106,15 +106,13 @@ final class ManagedMasters implements Tally.Sums<ManagedMasters.Entry> {
     reports.forEach((node, report) -> led.put(node, report.led()));
     Map<ReadOnlyGroup, Integer> successors = new LinkedHashMap<>();
     SuccessorPlan.inTurn(misplaced, after)
-        .forEach(
-            each ->
-                each.able.stream()
-                    .min(Comparator.comparingInt(node -> led.getOrDefault(node, 0)))
-                    .ifPresent(
-                        node -> {
-                          successors.put(each.group, node);
-                          led.merge(node, 1, Integer::sum);
-                        }));
+        .forEach(each ->
+            each.able.stream()
+                .min(Comparator.comparingInt(node -> led.getOrDefault(node, 0)))
+                .ifPresent(node -> {
+                  successors.put(each.group, node);
+                  led.merge(node, 1, Integer::sum);
+                }));
     return successors;
   }
 }

@@ -190,14 +190,9 @@ public final class MasterBalancer {
             .changes()
             .subscribe("managed masters")
             .withProgress()
-            .dependingOn(
-                () ->
-                    List.of(
-                        sharingPriorities(),
-                        distances,
-                        links,
-                        tallied.isCurrent(),
-                        peerContacts.get()))
+            .dependingOn(() ->
+                List.of(
+                    sharingPriorities(), distances, links, tallied.isCurrent(), peerContacts.get()))
             .tallyInSlices(this::managedEntry, managed);
     this.unmanagedTally =
         resources
@@ -450,9 +445,8 @@ public final class MasterBalancer {
   private StaticMasters withoutAutomaticBalance() {
     StaticMasters masters = new StaticMasters();
     groups.values().stream()
-        .filter(
-            group ->
-                group.options().useMaster() && !group.isBalanced() && !links.divides(group.view()))
+        .filter(group ->
+            group.options().useMaster() && !group.isBalanced() && !links.divides(group.view()))
         .map(StaticMasters.Entry::of)
         .filter(Objects::nonNull)
         .forEach(entry -> masters.count(entry.group().id(), entry, 1));

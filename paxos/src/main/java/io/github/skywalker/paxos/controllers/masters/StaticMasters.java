@@ -28,13 +28,12 @@ final class StaticMasters implements Tally.Sums<StaticMasters.Entry> {
     static @Nullable Entry of(ReadOnlyGroup group) {
       GroupView view = group.view();
       return view.master()
-          .map(
-              master ->
-                  new Entry(
-                      group,
-                      Candidates.idsOf(view.membership()),
-                      master.member().nodeId(),
-                      view.leads()))
+          .map(master ->
+              new Entry(
+                  group,
+                  Candidates.idsOf(view.membership()),
+                  master.member().nodeId(),
+                  view.leads()))
           .orElse(null);
     }
   }

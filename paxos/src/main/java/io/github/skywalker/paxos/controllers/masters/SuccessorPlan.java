@@ -82,11 +82,10 @@ record SuccessorPlan(Map<ReadOnlyGroup, Integer> successors, boolean isComplete)
                       .thenComparingLong(node -> -(long) priorities.getOrDefault(node, 0))
                       .thenComparing(node -> !first.contains(node))
                       .thenComparingInt(node -> led.getOrDefault(node, 0)));
-      best.ifPresent(
-          node -> {
-            successors.put(group, node);
-            led.merge(node, 1, Integer::sum);
-          });
+      best.ifPresent(node -> {
+        successors.put(group, node);
+        led.merge(node, 1, Integer::sum);
+      });
       isComplete &= best.isPresent() || better.isEmpty();
     }
     return new SuccessorPlan(successors, isComplete);

@@ -96,15 +96,14 @@ public final class VersionRaiser {
     }
     CompletableFuture<ProposeResult> answer = new CompletableFuture<>();
     propose(group, raise, answer::complete);
-    return answer.thenApply(
-        result ->
-            switch (result.status()) {
-              case OK -> reached(raise.versions());
-              case CONFLICT ->
-                  ControlResult.of(
-                      Status.UNAVAILABLE, "the members have changed meanwhile, so try again");
-              default -> ControlResult.of(result);
-            });
+    return answer.thenApply(result ->
+        switch (result.status()) {
+          case OK -> reached(raise.versions());
+          case CONFLICT ->
+              ControlResult.of(
+                  Status.UNAVAILABLE, "the members have changed meanwhile, so try again");
+          default -> ControlResult.of(result);
+        });
   }
 
   private static ControlResult reached(MachineVersions versions) {

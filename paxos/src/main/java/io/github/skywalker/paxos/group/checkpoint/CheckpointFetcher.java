@@ -392,25 +392,23 @@ public final class CheckpointFetcher {
     isSealing = true;
     remindSender(complete, complete.lastKnownFile());
     Runnable ended = ofNode.beginLoad(group.id());
-    sealing.execute(
-        () -> {
-          try {
-            boolean whole = complete.seal();
-            loop.execute(() -> sealed(complete, whole));
-          } catch (IOException failed) {
-            loop.execute(
-                () -> {
-                  isSealing = false;
-                  if (failed instanceof DamagedException damaged) {
-                    refuse(from, damaged);
-                  } else {
-                    fail(failed);
-                  }
-                });
-          } finally {
-            ended.run();
+    sealing.execute(() -> {
+      try {
+        boolean whole = complete.seal();
+        loop.execute(() -> sealed(complete, whole));
+      } catch (IOException failed) {
+        loop.execute(() -> {
+          isSealing = false;
+          if (failed instanceof DamagedException damaged) {
+            refuse(from, damaged);
+          } else {
+            fail(failed);
           }
         });
+      } finally {
+        ended.run();
+      }
+    });
   }
 
   private void sealed(StagedCheckpoint complete, boolean whole) {

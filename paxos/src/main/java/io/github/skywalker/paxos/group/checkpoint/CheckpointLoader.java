@@ -53,11 +53,10 @@ public record CheckpointLoader(
             trusted);
     applier
         .queue()
-        .inOrder(
-            () -> {
-              inUse.release(instance);
-              ended.run();
-            });
+        .inOrder(() -> {
+          inUse.release(instance);
+          ended.run();
+        });
   }
 
   /**
@@ -105,13 +104,12 @@ public record CheckpointLoader(
   public void noteDisagreement(long instance) {
     context
         .checkpointLoop()
-        .execute(
-            () -> {
-              try {
-                kept.markers().noteDisagreement(instance);
-              } catch (IOException failed) {
-                log.warn("Group {}: the disagreement cannot be recorded.", kept.label(), failed);
-              }
-            });
+        .execute(() -> {
+          try {
+            kept.markers().noteDisagreement(instance);
+          } catch (IOException failed) {
+            log.warn("Group {}: the disagreement cannot be recorded.", kept.label(), failed);
+          }
+        });
   }
 }

@@ -448,14 +448,13 @@ public final class CheckpointScheduler {
     if (cleaner.boundNeedsCheckpoint(upTo)) {
       takeForBound(true);
     }
-    afterRunning(
-        () -> {
-          if (!closed && !life.get().keepsLog() && !kept.markers().isDamaged()) {
-            // A node that fetches a checkpoint needs the log after it.
-            cleaner.cleanUpTo(
-                kept.instances().stream().filter(inUse::mustKeep).reduce(upTo, Math::min));
-          }
-        });
+    afterRunning(() -> {
+      if (!closed && !life.get().keepsLog() && !kept.markers().isDamaged()) {
+        // A node that fetches a checkpoint needs the log after it.
+        cleaner.cleanUpTo(
+            kept.instances().stream().filter(inUse::mustKeep).reduce(upTo, Math::min));
+      }
+    });
   }
 
   /**
@@ -795,12 +794,11 @@ public final class CheckpointScheduler {
   public void tidyAgain() {
     context
         .checkpointLoop()
-        .execute(
-            () -> {
-              if (!closed && !life.get().keepsLog() && !kept.markers().isDamaged()) {
-                tidy();
-              }
-            });
+        .execute(() -> {
+          if (!closed && !life.get().keepsLog() && !kept.markers().isDamaged()) {
+            tidy();
+          }
+        });
   }
 
   private void fail(

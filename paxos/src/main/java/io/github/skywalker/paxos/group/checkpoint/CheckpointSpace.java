@@ -173,20 +173,19 @@ public final class CheckpointSpace {
 
   /** Deletes the state that is kept for an inspection. Rule C17. */
   public void dropSuspect() {
-    background.execute(
-        () -> {
-          try {
-            if (hasSuspect() && !isClosed.getAsBoolean()) {
-              kept.suspect().delete();
-              log.warn(
-                  "Group {}: the state that was kept for an inspection is deleted, because the disk"
-                      + " is short of space.",
-                  kept.label());
-            }
-          } catch (IOException failed) {
-            log.warn("Group {}: a replaced state could not be deleted.", kept.label(), failed);
-          }
-        });
+    background.execute(() -> {
+      try {
+        if (hasSuspect() && !isClosed.getAsBoolean()) {
+          kept.suspect().delete();
+          log.warn(
+              "Group {}: the state that was kept for an inspection is deleted, because the disk"
+                  + " is short of space.",
+              kept.label());
+        }
+      } catch (IOException failed) {
+        log.warn("Group {}: a replaced state could not be deleted.", kept.label(), failed);
+      }
+    });
   }
 
   /**
@@ -246,13 +245,12 @@ public final class CheckpointSpace {
   /** Deletes all checkpoints except the newest one and those in use, and the log that it covers. */
   public void dropOld() {
     if (DROPPING.compareAndSet(this, 0, 1)) {
-      background.execute(
-          () -> {
-            isDropping = 0;
-            if (mayDelete()) {
-              keepOnlyNewest();
-            }
-          });
+      background.execute(() -> {
+        isDropping = 0;
+        if (mayDelete()) {
+          keepOnlyNewest();
+        }
+      });
     }
   }
 

@@ -176,15 +176,14 @@ final class CheckpointWriter {
     checks.close();
     capture
         .closeAll()
-        .forEach(
-            (machine, fault) -> {
-              MemoryAlarm.check(fault);
-              log.error(
-                  "Group {}: machine {} has failed to close the state that it had captured.",
-                  checkpoints.label(),
-                  machine,
-                  printable(fault));
-            });
+        .forEach((machine, fault) -> {
+          MemoryAlarm.check(fault);
+          log.error(
+              "Group {}: machine {} has failed to close the state that it had captured.",
+              checkpoints.label(),
+              machine,
+              printable(fault));
+        });
     boolean unused = Thread.interrupted(); // Set by a machine; it would disturb later writes.
   }
 }

@@ -291,14 +291,13 @@ public final class NewMachines {
   private SortedSet<Integer> nodesWithout(int machine, Membership members) {
     Set<Integer> voters = othersIn(members);
     SortedSet<Integer> without = new TreeSet<>(ignoresSilent ? Set.of() : voters);
-    others.forEach(
-        (id, told) -> {
-          if (told.machines.contains(machine)) {
-            without.remove(id);
-          } else if (told.isConnected || voters.contains(id)) {
-            without.add(id);
-          }
-        });
+    others.forEach((id, told) -> {
+      if (told.machines.contains(machine)) {
+        without.remove(id);
+      } else if (told.isConnected || voters.contains(id)) {
+        without.add(id);
+      }
+    });
     return without;
   }
 

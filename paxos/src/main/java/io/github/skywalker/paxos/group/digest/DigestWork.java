@@ -62,16 +62,15 @@ public final class DigestWork {
   void execute(int group, DigestSchedule.Rounds rounds, Consumer<Runnable> computation) {
     loops
         .apply(group)
-        .execute(
-            () -> {
-              awaitBudget.run();
-              Pause pause = new Pause(rounds);
-              try {
-                computation.accept(pause);
-              } finally {
-                worked(rounds, clock.nanos() - pause.begunAt);
-              }
-            });
+        .execute(() -> {
+          awaitBudget.run();
+          Pause pause = new Pause(rounds);
+          try {
+            computation.accept(pause);
+          } finally {
+            worked(rounds, clock.nanos() - pause.begunAt);
+          }
+        });
   }
 
   /** Thread: the one that computes. */

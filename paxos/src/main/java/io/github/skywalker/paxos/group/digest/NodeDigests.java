@@ -56,15 +56,14 @@ record NodeDigests(
   /** Returns the digest of one machine; empty if this node has computed none. */
   Optional<Evidence.Digest> of(int machine) {
     return Optional.ofNullable(digests.get(machine))
-        .map(
-            digest ->
-                new Evidence.Digest(
-                    node,
-                    HexFormat.of().formatHex(digest.toByteArray()),
-                    release(),
-                    hasLoaded,
-                    round,
-                    generation));
+        .map(digest ->
+            new Evidence.Digest(
+                node,
+                HexFormat.of().formatHex(digest.toByteArray()),
+                release(),
+                hasLoaded,
+                round,
+                generation));
   }
 
   StateDigests write() {
@@ -76,9 +75,8 @@ record NodeDigests(
             .setLoadedCheckpoint(hasLoaded)
             .setRound(round)
             .setGeneration(generation);
-    digests.forEach(
-        (machine, digest) ->
-            message.addMachines(MachineDigest.newBuilder().setMachine(machine).setDigest(digest)));
+    digests.forEach((machine, digest) ->
+        message.addMachines(MachineDigest.newBuilder().setMachine(machine).setDigest(digest)));
     return message.build();
   }
 }

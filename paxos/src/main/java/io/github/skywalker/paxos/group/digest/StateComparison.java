@@ -187,34 +187,32 @@ public final class StateComparison {
       Runnable pause,
       Map<Integer, ByteString> digests) {
     Set<Integer> cancelled = new TreeSet<>();
-    states.forEach(
-        (machine, state) -> {
-          try (state) {
-            digests.put(machine, hash(state.compute(pause)));
-          } catch (Exception | Error fault) {
-            MemoryAlarm.check(fault);
-            if (fault instanceof CancellationException
-                || fault.getCause() instanceof CancellationException) { // As during a close.
-              log.debug(
-                  "Group {}: the digest of machine {} was cancelled.",
-                  labels.ofGroup(group),
-                  machine,
-                  printable(fault));
-              cancelled.add(machine);
-              return;
-            }
-            log.warn(
-                "Group {}: the digest of machine {} at instance {} could not be computed. This node"
-                    + " does not compare the state of the machine at this instance.",
-                labels.ofGroup(group),
-                machine,
-                instance,
-                printable(fault));
-          } finally {
-            boolean unused =
-                Thread.interrupted(); // Set by a machine; it would disturb later tasks.
-          }
-        });
+    states.forEach((machine, state) -> {
+      try (state) {
+        digests.put(machine, hash(state.compute(pause)));
+      } catch (Exception | Error fault) {
+        MemoryAlarm.check(fault);
+        if (fault instanceof CancellationException
+            || fault.getCause() instanceof CancellationException) { // As during a close.
+          log.debug(
+              "Group {}: the digest of machine {} was cancelled.",
+              labels.ofGroup(group),
+              machine,
+              printable(fault));
+          cancelled.add(machine);
+          return;
+        }
+        log.warn(
+            "Group {}: the digest of machine {} at instance {} could not be computed. This node"
+                + " does not compare the state of the machine at this instance.",
+            labels.ofGroup(group),
+            machine,
+            instance,
+            printable(fault));
+      } finally {
+        boolean unused = Thread.interrupted(); // Set by a machine; it would disturb later tasks.
+      }
+    });
     return cancelled.isEmpty();
   }
 
@@ -296,25 +294,22 @@ public final class StateComparison {
     synchronized (this) {
       instances = new TreeMap<>(differing);
       differing.clear();
-      instances.forEach(
-          (group, instance) -> {
-            GroupDigests known = groups.get(group);
-            Difference difference = known == null ? null : known.report(instance);
-            if (difference != null) {
-              news.put(group, difference);
-            }
-          });
+      instances.forEach((group, instance) -> {
+        GroupDigests known = groups.get(group);
+        Difference difference = known == null ? null : known.report(instance);
+        if (difference != null) {
+          news.put(group, difference);
+        }
+      });
     }
     Map<Difference, List<String>> places = new LinkedHashMap<>();
-    news.forEach(
-        (group, difference) ->
-            places
-                .computeIfAbsent(difference, unused -> new ArrayList<>())
-                .add("group " + labels.ofGroup(group) + " after instance " + instances.get(group)));
+    news.forEach((group, difference) ->
+        places
+            .computeIfAbsent(difference, unused -> new ArrayList<>())
+            .add("group " + labels.ofGroup(group) + " after instance " + instances.get(group)));
     places.forEach(this::report);
-    news.forEach(
-        (group, difference) ->
-            observer.statesDiffer(group, instances.getOrDefault(group, 0L), difference.suspects()));
+    news.forEach((group, difference) ->
+        observer.statesDiffer(group, instances.getOrDefault(group, 0L), difference.suspects()));
   }
 
   private void report(Difference difference, List<String> places) {

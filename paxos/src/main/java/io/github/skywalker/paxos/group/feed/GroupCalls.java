@@ -79,11 +79,10 @@ public final class GroupCalls {
     return call(
         group,
         calls ->
-            calls.read(
-                () -> {
-                  calls.requireOwner(consumer, owner);
-                  return true;
-                }));
+            calls.read(() -> {
+              calls.requireOwner(consumer, owner);
+              return true;
+            }));
   }
 
   private static <T> CompletableFuture<T> call(
@@ -144,12 +143,8 @@ public final class GroupCalls {
         .reads()
         .question(OptionalInt.of(machine.machineId()), query.getQuestion().toByteArray())
         .get()
-        .then(
-            value ->
-                answer
-                    .setValue(UnsafeByteOperations.unsafeWrap(value.get()))
-                    .build()
-                    .toByteArray());
+        .then(value ->
+            answer.setValue(UnsafeByteOperations.unsafeWrap(value.get())).build().toByteArray());
   }
 
   /* Consumers. */
@@ -163,14 +158,13 @@ public final class GroupCalls {
             feed.consumer(name) != null
                 && (history == 0 || feed.historyOf(name) != 0)
                 && (owner == 0 || feed.ownerOf(name) != 0))
-        .thenCompose(
-            exists -> {
-              ConsumerPosition.Builder first =
-                  ConsumerPosition.newBuilder().setName(name).setHistory(history).setOwner(owner);
-              return exists
-                  ? CompletableFuture.completedFuture(consumer(name, owner))
-                  : change(FeedStep.newBuilder().setRegister(first), () -> consumer(name, owner));
-            });
+        .thenCompose(exists -> {
+          ConsumerPosition.Builder first =
+              ConsumerPosition.newBuilder().setName(name).setHistory(history).setOwner(owner);
+          return exists
+              ? CompletableFuture.completedFuture(consumer(name, owner))
+              : change(FeedStep.newBuilder().setRegister(first), () -> consumer(name, owner));
+        });
   }
 
   private CompletableFuture<FeedAnswer> commit(ConsumerPosition next) {
@@ -201,14 +195,13 @@ public final class GroupCalls {
   /** A position from another history would delete events that nobody has read. */
   private CompletableFuture<FeedAnswer> trim(EventPosition upTo) {
     return read(() -> probe(upTo))
-        .thenCompose(
-            found -> {
-              if (found == EventCursor.Stop.HISTORY_CHANGED || found == EventCursor.Stop.AHEAD) {
-                throw foreign(new FeedPosition(upTo.getNumber(), upTo.getChecksum()));
-              }
-              return change(
-                  FeedStep.newBuilder().setTrim(upTo.getNumber()), FeedAnswer::getDefaultInstance);
-            });
+        .thenCompose(found -> {
+          if (found == EventCursor.Stop.HISTORY_CHANGED || found == EventCursor.Stop.AHEAD) {
+            throw foreign(new FeedPosition(upTo.getNumber(), upTo.getChecksum()));
+          }
+          return change(
+              FeedStep.newBuilder().setTrim(upTo.getNumber()), FeedAnswer::getDefaultInstance);
+        });
   }
 
   private NodeException foreign(FeedPosition position) {
@@ -265,11 +258,10 @@ public final class GroupCalls {
     return group
         .proposals()
         .proposeSteps(machine, steps, how)
-        .thenAccept(
-            result -> {
-              if (result.status() != Status.OK) {
-                throw new NodeException(result.status(), result.detail());
-              }
-            });
+        .thenAccept(result -> {
+          if (result.status() != Status.OK) {
+            throw new NodeException(result.status(), result.detail());
+          }
+        });
   }
 }

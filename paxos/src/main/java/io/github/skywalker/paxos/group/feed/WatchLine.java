@@ -165,16 +165,14 @@ final class WatchLine {
     Watch watch = cold.iterator().next();
     Group group = requireNonNull(watch.replica);
     long number = watch.cursor.number();
-    server.background.execute(
-        () -> {
-          boolean isLoaded = load(group, number);
-          server.loop.execute(
-              () -> {
-                isLoading = false;
-                cold.remove(watch);
-                watch.resume(isLoaded ? null : result(Result.Kind.ELSEWHERE, ""));
-              });
-        });
+    server.background.execute(() -> {
+      boolean isLoaded = load(group, number);
+      server.loop.execute(() -> {
+        isLoading = false;
+        cold.remove(watch);
+        watch.resume(isLoaded ? null : result(Result.Kind.ELSEWHERE, ""));
+      });
+    });
   }
 
   /** Thread: background. */
@@ -242,11 +240,10 @@ final class WatchLine {
       }
       if (!isAnswerDue) {
         isAnswerDue = true;
-        server.loop.execute(
-            () -> {
-              isAnswerDue = false;
-              answer(false);
-            });
+        server.loop.execute(() -> {
+          isAnswerDue = false;
+          answer(false);
+        });
       }
     }
 

@@ -134,14 +134,13 @@ public final class WatchServer {
   /** Answers the watches for new groups, if there is one. Thread: any. */
   public void checkAdditions() {
     if (ticks) {
-      loop.execute(
-          () -> {
-            long before = additions;
-            additions = groups.additions();
-            if (additions != before) {
-              lines.values().forEach(WatchLine::groupsChanged);
-            }
-          });
+      loop.execute(() -> {
+        long before = additions;
+        additions = groups.additions();
+        if (additions != before) {
+          lines.values().forEach(WatchLine::groupsChanged);
+        }
+      });
     }
   }
 
@@ -155,12 +154,11 @@ public final class WatchServer {
   private void tick() {
     ticks = false;
     lines.values().removeIf(line -> !line.tick());
-    waiting.forEach(
-        (feed, waiters) -> {
-          if (waiters.isEmpty()) {
-            feed.onEvents(() -> {});
-          }
-        });
+    waiting.forEach((feed, waiters) -> {
+      if (waiters.isEmpty()) {
+        feed.onEvents(() -> {});
+      }
+    });
     waiting.values().removeIf(Set::isEmpty);
     if (!lines.isEmpty()) {
       tickLater();

@@ -39,16 +39,14 @@ public record CatalogAccess(
         ProposeOptions.DEFAULT,
         TIMEOUT,
         proposed::complete);
-    return proposed.thenCompose(
-        outcome -> {
-          CatalogResult result = resultOf(outcome);
-          Group catalog = view.local(Catalog.GROUP);
-          boolean isApplied =
-              catalog != null && catalog.applier().appliedUpTo() >= outcome.instance();
-          return isApplied
-              ? CompletableFuture.completedFuture(result)
-              : catchUp().thenApply(applied -> result);
-        });
+    return proposed.thenCompose(outcome -> {
+      CatalogResult result = resultOf(outcome);
+      Group catalog = view.local(Catalog.GROUP);
+      boolean isApplied = catalog != null && catalog.applier().appliedUpTo() >= outcome.instance();
+      return isApplied
+          ? CompletableFuture.completedFuture(result)
+          : catchUp().thenApply(applied -> result);
+    });
   }
 
   /** Returns the result of a command, or throws its failure or refusal. */

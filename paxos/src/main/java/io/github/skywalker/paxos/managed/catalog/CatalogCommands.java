@@ -114,10 +114,8 @@ public final class CatalogCommands {
           .nodes()
           .filter(old -> isAt(old, node))
           .toList()
-          .forEach(
-              old ->
-                  state.put(
-                      old.toBuilder().setState(CatalogNode.State.LOST).setSuccessor(id).build()));
+          .forEach(old ->
+              state.put(old.toBuilder().setState(CatalogNode.State.LOST).setSuccessor(id).build()));
     }
     boolean drains = before != null && before.getState() == CatalogNode.State.DRAINING;
     state.put(

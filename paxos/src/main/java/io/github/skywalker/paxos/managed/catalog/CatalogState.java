@@ -362,10 +362,8 @@ public final class CatalogState {
     if (before == null) {
       groupsByType.computeIfAbsent(group.getType(), type -> ConcurrentHashMap.newKeySet()).add(id);
       ShardNames.shardOf(group)
-          .map(
-              shard ->
-                  groupsOfShards.computeIfAbsent(
-                      shard.name(), name -> new ConcurrentSkipListSet<>()))
+          .map(shard ->
+              groupsOfShards.computeIfAbsent(shard.name(), name -> new ConcurrentSkipListSet<>()))
           .ifPresent(same -> same.add(id));
     }
     group.getFormerList().forEach(former -> recoveredBy.put(former, id));
@@ -413,11 +411,10 @@ public final class CatalogState {
         group.getType(),
         (type, same) -> same.remove(group.getId()) && same.isEmpty() ? null : same);
     ShardNames.shardOf(group)
-        .ifPresent(
-            shard ->
-                groupsOfShards.computeIfPresent(
-                    shard.name(),
-                    (name, same) -> same.remove(group.getId()) && same.isEmpty() ? null : same));
+        .ifPresent(shard ->
+            groupsOfShards.computeIfPresent(
+                shard.name(),
+                (name, same) -> same.remove(group.getId()) && same.isEmpty() ? null : same));
     own.remove(group.getId());
   }
 

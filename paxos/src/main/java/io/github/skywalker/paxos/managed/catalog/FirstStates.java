@@ -60,10 +60,9 @@ public final class FirstStates {
     List<Integer> ids = sites.stream().map(Placement.Site::id).toList();
     return asked.getImportedList().stream()
         .map(ImportedGroup::getMembersList)
-        .allMatch(
-            members ->
-                members.size() == asked.getReplicas()
-                    && members.stream().distinct().filter(ids::contains).count() == members.size());
+        .allMatch(members ->
+            members.size() == asked.getReplicas()
+                && members.stream().distinct().filter(ids::contains).count() == members.size());
   }
 
   /** Returns the founders that new groups would get now. */

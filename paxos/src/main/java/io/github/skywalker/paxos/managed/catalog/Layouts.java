@@ -125,13 +125,8 @@ public final class Layouts {
     List<Layout.Host> nodes =
         state
             .nodes()
-            .map(
-                node ->
-                    host(
-                        view,
-                        node,
-                        state.bytesOn(node.getMember().getNode()),
-                        absences.apply(node)))
+            .map(node ->
+                host(view, node, state.bytesOn(node.getMember().getNode()), absences.apply(node)))
             .sorted(
                 Comparator.comparing(Layout.Host::zone)
                     .thenComparing(host -> host.member().host())
@@ -219,10 +214,9 @@ public final class Layouts {
     Stream<String> waiting =
         groups.stream()
             .filter(group -> group.hasSize() && !group.hasMove())
-            .filter(
-                group ->
-                    group.getMembersList().stream().filter(staying::contains).count()
-                        < group.getReplicas())
+            .filter(group ->
+                group.getMembersList().stream().filter(staying::contains).count()
+                    < group.getReplicas())
             .sorted(Comparator.comparingLong(group -> -group.getSize().getBytes()))
             .limit(MAX_NOTES)
             .flatMap(group -> nodesWithoutRoom(state, group, usable, disks.get()));

@@ -41,13 +41,8 @@ public final class NodeMachines {
     TypeMachines.Builder entry = TypeMachines.newBuilder().setType(type);
     supported
         .byMachine()
-        .forEach(
-            (id, version) ->
-                entry
-                    .addMachinesBuilder()
-                    .setId(id)
-                    .setSupported(version)
-                    .setReached(reached.get(id)));
+        .forEach((id, version) ->
+            entry.addMachinesBuilder().setId(id).setSupported(version).setReached(reached.get(id)));
     return entry.build();
   }
 

@@ -89,15 +89,14 @@ public final class ShardNames {
     return countsOf(state, name).stream()
         .filter(count -> count != asked)
         .findFirst()
-        .map(
-            count ->
-                "the cluster has "
-                    + count
-                    + " shards with the name \""
-                    + name
-                    + "\", and not "
-                    + asked
-                    + ". Their number cannot be changed: use that number, or another name");
+        .map(count ->
+            "the cluster has "
+                + count
+                + " shards with the name \""
+                + name
+                + "\", and not "
+                + asked
+                + ". Their number cannot be changed: use that number, or another name");
   }
 
   /** Returns the sentence for a name that no group has. It may be the name of shards. */
@@ -105,12 +104,11 @@ public final class ShardNames {
     return state
         .shardsOf(name)
         .findFirst()
-        .map(
-            shard ->
-                String.format(
-                    "\"%s\" is the name of shards, and this call needs a single group. Select a"
-                        + " shard by a key, or by a name such as \"%s\"",
-                    name, shard.getName()))
+        .map(shard ->
+            String.format(
+                "\"%s\" is the name of shards, and this call needs a single group. Select a"
+                    + " shard by a key, or by a name such as \"%s\"",
+                name, shard.getName()))
         .orElseGet(() -> CatalogCommands.noGroup(name));
   }
 }

@@ -177,18 +177,17 @@ public final class Tasks {
   public SortedMap<Integer, String> slow() {
     SortedMap<Integer, String> slow = new TreeMap<>();
     long now = clock.nanos();
-    running.forEach(
-        (key, step) -> {
-          if (now - step.began > SLOW.toNanos()) {
-            slow.put(
-                key,
-                step.description
-                    + " has not ended within "
-                    + SLOW.toSeconds()
-                    + " s. If that lasts, look for a GroupType or a snapshot that does not return"
-                    + " on this node");
-          }
-        });
+    running.forEach((key, step) -> {
+      if (now - step.began > SLOW.toNanos()) {
+        slow.put(
+            key,
+            step.description
+                + " has not ended within "
+                + SLOW.toSeconds()
+                + " s. If that lasts, look for a GroupType or a snapshot that does not return"
+                + " on this node");
+      }
+    });
     return slow;
   }
 

@@ -150,11 +150,10 @@ final class Courier {
     }
     return catalog
         .catchUp()
-        .thenCompose(
-            current ->
-                view.catalog().group(target) != null
-                    ? CompletableFuture.completedFuture(null)
-                    : answerWithoutGroup(sent, sent.getWaitingCount(), Outcome.NO_GROUP));
+        .thenCompose(current ->
+            view.catalog().group(target) != null
+                ? CompletableFuture.completedFuture(null)
+                : answerWithoutGroup(sent, sent.getWaitingCount(), Outcome.NO_GROUP));
   }
 
   /**
@@ -180,13 +179,12 @@ final class Courier {
         sent.getStreamsList().stream()
             .filter(stream -> stream.getSender() == sender)
             .findFirst()
-            .orElseGet(
-                () ->
-                    MessageRange.newBuilder()
-                        .setSender(sender)
-                        .setAfter(sent.getAnswered())
-                        .setUpTo(sent.getAnswered())
-                        .build());
+            .orElseGet(() ->
+                MessageRange.newBuilder()
+                    .setSender(sender)
+                    .setAfter(sent.getAnswered())
+                    .setUpTo(sent.getAnswered())
+                    .build());
     int version = requiredVersion(sent, 0);
     MessageCall.Delivery.Builder batch =
         delivery(own, answered)
@@ -202,12 +200,11 @@ final class Courier {
     offers.add(target, sent.getWaiting(batch.getCommandsCount() - 1).getInstance());
     return calls
         .deliver(sent.getBound(), batch)
-        .thenCompose(
-            results -> {
-              keptBytes =
-                  results.getSerializedSize() + RESULT_OVERHEAD_BYTES * results.getResultsCount();
-              return answer(sent, sender, results);
-            });
+        .thenCompose(results -> {
+          keptBytes =
+              results.getSerializedSize() + RESULT_OVERHEAD_BYTES * results.getResultsCount();
+          return answer(sent, sender, results);
+        });
   }
 
   private MessageCall.Delivery.Builder delivery(CatalogGroup own, MessageRange answered) {

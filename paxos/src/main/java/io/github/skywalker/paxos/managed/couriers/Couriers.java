@@ -129,13 +129,12 @@ public final class Couriers {
       group
           .applier()
           .feed()
-          .onMessages(
-              () -> {
-                if (group.view().leads()) {
-                  wakeUps.add(false);
-                  due.changed(group.id());
-                }
-              });
+          .onMessages(() -> {
+            if (group.view().leads()) {
+              wakeUps.add(false);
+              due.changed(group.id());
+            }
+          });
     }
 
     /** A replica that has ceased to deliver is due once more. Thread: management loop. */

@@ -66,17 +66,16 @@ final class MoveTimeouts implements Setbacks {
 
   /** Begins the time of each move again whose target has made progress. */
   void noteProgress(CatalogState state, Function<CatalogGroup, MovePosition> positions, long now) {
-    byGroup.forEach(
-        (id, attempts) -> {
-          CatalogGroup group = state.group(id);
-          if (group != null
-              && group.getMove().getTo() != 0
-              && Objects.equals(group.getMove(), attempts.move)
-              && !attempts.isOverdue
-              && attempts.progress.advance(positions.apply(group), now, allowedNanos(attempts))) {
-            attempts.deadline = now + allowedNanos(attempts);
-          }
-        });
+    byGroup.forEach((id, attempts) -> {
+      CatalogGroup group = state.group(id);
+      if (group != null
+          && group.getMove().getTo() != 0
+          && Objects.equals(group.getMove(), attempts.move)
+          && !attempts.isOverdue
+          && attempts.progress.advance(positions.apply(group), now, allowedNanos(attempts))) {
+        attempts.deadline = now + allowedNanos(attempts);
+      }
+    });
   }
 
   private long allowedNanos(Attempts attempts) {
@@ -89,11 +88,10 @@ final class MoveTimeouts implements Setbacks {
   void update(CatalogState state, long now) {
     byGroup
         .entrySet()
-        .removeIf(
-            each -> {
-              CatalogGroup group = state.group(each.getKey());
-              return group == null || group.getVersion() != each.getValue().version;
-            });
+        .removeIf(each -> {
+          CatalogGroup group = state.group(each.getKey());
+          return group == null || group.getVersion() != each.getValue().version;
+        });
     for (CatalogGroup group : state.groups()) {
       if (group.hasMove() || byGroup.containsKey(group.getId())) {
         update(
@@ -131,10 +129,9 @@ final class MoveTimeouts implements Setbacks {
   /** Whether a time has ended since the last {@link #update}. */
   boolean isDue(long now) {
     return byGroup.values().stream()
-        .anyMatch(
-            attempts ->
-                (attempts.move != null && attempts.deadline - now <= 0)
-                    || attempts.avoided.values().stream().anyMatch(until -> until - now <= 0));
+        .anyMatch(attempts ->
+            (attempts.move != null && attempts.deadline - now <= 0)
+                || attempts.avoided.values().stream().anyMatch(until -> until - now <= 0));
   }
 
   boolean isOverdue(CatalogMove move) {

@@ -297,11 +297,10 @@ public final class Mover {
   private static CompletableFuture<Void> call(Consumer<ProposeCallback> request) {
     CompletableFuture<ProposeResult> result = new CompletableFuture<>();
     request.accept((ProposeCallback & LibraryCallback) result::complete);
-    return result.thenAccept(
-        done -> {
-          if (done.status() != Status.OK) {
-            throw new NodeException(done.status(), done.detail());
-          }
-        });
+    return result.thenAccept(done -> {
+      if (done.status() != Status.OK) {
+        throw new NodeException(done.status(), done.detail());
+      }
+    });
   }
 }

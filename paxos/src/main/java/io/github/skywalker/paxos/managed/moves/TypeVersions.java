@@ -203,13 +203,12 @@ public final class TypeVersions {
       }
     }
     return found.entrySet().stream()
-        .map(
-            each ->
-                Health.Problem.of(
-                    each.getValue(),
-                    "this node cannot take the group, because its machine of the type \""
-                        + each.getKey()
-                        + "\" is too old. Start the node with the newest release"))
+        .map(each ->
+            Health.Problem.of(
+                each.getValue(),
+                "this node cannot take the group, because its machine of the type \""
+                    + each.getKey()
+                    + "\" is too old. Start the node with the newest release"))
         .toList();
   }
 }

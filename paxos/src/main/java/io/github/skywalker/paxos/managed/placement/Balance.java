@@ -127,12 +127,10 @@ final class Balance {
   private static Stream<Route> routes(
       List<Spot> sorted, ToDoubleFunction<Spot> fullness, double gap) {
     return sorted.stream()
-        .flatMap(
-            to ->
-                Lists.reverse(sorted).stream()
-                    .filter(
-                        from -> fullness.applyAsDouble(from) >= fullness.applyAsDouble(to) + gap)
-                    .map(from -> new Route(from, to)));
+        .flatMap(to ->
+            Lists.reverse(sorted).stream()
+                .filter(from -> fullness.applyAsDouble(from) >= fullness.applyAsDouble(to) + gap)
+                .map(from -> new Route(from, to)));
   }
 
   /** Plans one move on a route. Returns false, and notes the route, if no group suits it. */
@@ -163,9 +161,8 @@ final class Balance {
   /** Returns the smallest group whose move leaves the shares at least as even. */
   private Optional<Spread> bestForNumbers(Route route) {
     return route.from.movable.stream()
-        .filter(
-            spread ->
-                route.to.disk.costOf(spread.size()) <= route.from.disk.savingOf(spread.size()))
+        .filter(spread ->
+            route.to.disk.costOf(spread.size()) <= route.from.disk.savingOf(spread.size()))
         .filter(spread -> mayBalance(spread, route))
         .min(Comparator.comparingLong(spread -> spread.size().getBytes()))
         .filter(spread -> !hasEmptierTarget(spread, route));

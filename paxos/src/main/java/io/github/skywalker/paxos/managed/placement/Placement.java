@@ -409,10 +409,8 @@ public final class Placement implements Balance.Moves {
   private static Optional<Spot> surplusWitness(Spread spread, List<Spot> leaving) {
     return spread.witnesses().stream()
         .filter(witness -> !leaving.contains(witness) && spread.allows(List.of(witness), List.of()))
-        .filter(
-            witness ->
-                leaving.stream()
-                    .anyMatch(member -> spread.allows(List.of(member, witness), List.of())))
+        .filter(witness ->
+            leaving.stream().anyMatch(member -> spread.allows(List.of(member, witness), List.of())))
         .findFirst();
   }
 
@@ -428,11 +426,10 @@ public final class Placement implements Balance.Moves {
   /** Returns the two most dispensable members that may go together; empty if there are none. */
   private static List<Spot> dispensablePair(Spread spread) {
     return mostDispensableFirst(spread)
-        .flatMap(
-            first ->
-                mostDispensableFirst(
-                        spread.with(spread.members.stream().filter(other -> !other.equals(first))))
-                    .map(second -> List.of(first, second)))
+        .flatMap(first ->
+            mostDispensableFirst(
+                    spread.with(spread.members.stream().filter(other -> !other.equals(first))))
+                .map(second -> List.of(first, second)))
         .filter(pair -> spread.allows(pair, List.of()))
         .findFirst()
         .orElse(List.of());
@@ -523,12 +520,11 @@ public final class Placement implements Balance.Moves {
 
   private void shrinkCatalog(Spread spread, int wanted) {
     if (spread.members.stream()
-        .anyMatch(
-            member ->
-                !member.site.isActive
-                    && member.site.isUp
-                    && member.held > 0
-                    && !member.site.drainsItself())) {
+        .anyMatch(member ->
+            !member.site.isActive
+                && member.site.isUp
+                && member.held > 0
+                && !member.site.drainsItself())) {
       return; // The drain may never end, and the node then stays in the cluster.
     }
     if (spread.members.size() - wanted == 1 || spread.members.size() % 2 == 0) {
@@ -573,11 +569,10 @@ public final class Placement implements Balance.Moves {
       return successor.site.isUp && successor.disk.fits(size) ? successor : null;
     }
     Comparator<Spot> safer =
-        Comparator.<Spot, Boolean>comparing(
-                spot ->
-                    spread.leaves(replaced)
-                        && (setbacks.hasTimedOut(spread.group.getId(), spot.site.id)
-                            || spread.waitsOn(spot)))
+        Comparator.<Spot, Boolean>comparing(spot ->
+                spread.leaves(replaced)
+                    && (setbacks.hasTimedOut(spread.group.getId(), spot.site.id)
+                        || spread.waitsOn(spot)))
             .thenComparingInt(spot -> spread.in(spot.site.zone));
     List<Spot> candidates =
         spots.values().stream()
@@ -595,10 +590,9 @@ public final class Placement implements Balance.Moves {
                 .thenComparingInt(spot -> spot.load)
                 .thenComparingInt(spot -> scatter(spread.group.getId(), spot.site.id)))
         // A member that works waits for room in a better zone.
-        .filter(
-            best ->
-                !weakens(spread, replaced, best)
-                    || safer.compare(best, Collections.min(candidates, safer)) == 0)
+        .filter(best ->
+            !weakens(spread, replaced, best)
+                || safer.compare(best, Collections.min(candidates, safer)) == 0)
         .orElse(null);
   }
 

@@ -60,9 +60,8 @@ final class FormerReplicas {
         () ->
             groups
                 .close(id)
-                .thenCompose(
-                    closed ->
-                        isListed || isWitness ? CompletableFuture.completedFuture(null) : offer(id))
+                .thenCompose(closed ->
+                    isListed || isWitness ? CompletableFuture.completedFuture(null) : offer(id))
                 .thenRun(() -> settled.add(id)));
   }
 
@@ -70,11 +69,10 @@ final class FormerReplicas {
     KeptReplica.Builder kept = KeptReplica.newBuilder().setGroup(id).setNode(self);
     return groups
         .copyableUpTo(id)
-        .thenCompose(
-            upTo ->
-                upTo == 0
-                    ? CompletableFuture.completedFuture(null)
-                    : catalog.run(CatalogCommand.newBuilder().setKeep(kept.setUpTo(upTo))));
+        .thenCompose(upTo ->
+            upTo == 0
+                ? CompletableFuture.completedFuture(null)
+                : catalog.run(CatalogCommand.newBuilder().setKeep(kept.setUpTo(upTo))));
   }
 
   /**

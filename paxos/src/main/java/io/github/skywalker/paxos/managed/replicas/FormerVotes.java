@@ -123,23 +123,21 @@ public final class FormerVotes {
     var unused =
         groups
             .votes(group, question.getVotes().getAfter())
-            .exceptionally(
-                failed -> {
-                  log.warn(
-                      "Group {}: the votes of this node cannot be read for its recovery.",
-                      view.labels().ofGroup(group),
-                      failed);
-                  return LoggedVotes.getDefaultInstance();
-                })
-            .thenAccept(
-                votes ->
-                    network.send(
-                        node,
-                        Network.Lane.BULK,
-                        Envelope.newBuilder()
-                            .setSurveyAnswer(
-                                SurveyAnswer.newBuilder().setId(question.getId()).setVotes(votes))
-                            .build()));
+            .exceptionally(failed -> {
+              log.warn(
+                  "Group {}: the votes of this node cannot be read for its recovery.",
+                  view.labels().ofGroup(group),
+                  failed);
+              return LoggedVotes.getDefaultInstance();
+            })
+            .thenAccept(votes ->
+                network.send(
+                    node,
+                    Network.Lane.BULK,
+                    Envelope.newBuilder()
+                        .setSurveyAnswer(
+                            SurveyAnswer.newBuilder().setId(question.getId()).setVotes(votes))
+                        .build()));
   }
 
   /** Fails the requests that wait. */

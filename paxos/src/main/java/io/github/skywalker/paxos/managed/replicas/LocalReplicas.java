@@ -302,17 +302,16 @@ public final class LocalReplicas {
   /** An ended replica does not learn its membership, so only the newest catalog can tell it. */
   private CompletableFuture<Void> setAside(int id) {
     return reportFailure(id, true)
-        .thenCompose(
-            current -> {
-              CatalogGroup row = view.catalog().group(id);
-              if (row == null || !isReplaced(row)) {
-                return CompletableFuture.completedFuture(null);
-              }
-              failures.replaced(row);
-              return removal
-                  .setAside(id, "it has failed on this node, and was replaced")
-                  .thenRun(() -> unopenable.remove(id));
-            });
+        .thenCompose(current -> {
+          CatalogGroup row = view.catalog().group(id);
+          if (row == null || !isReplaced(row)) {
+            return CompletableFuture.completedFuture(null);
+          }
+          failures.replaced(row);
+          return removal
+              .setAside(id, "it has failed on this node, and was replaced")
+              .thenRun(() -> unopenable.remove(id));
+        });
   }
 
   /**
@@ -322,13 +321,12 @@ public final class LocalReplicas {
   private CompletableFuture<Void> removeTooOld(int id) {
     return catalog
         .catchUp()
-        .thenCompose(
-            current -> {
-              CatalogGroup row = view.catalog().group(id);
-              return row != null && isReplaced(row)
-                  ? removal.delete(id, null)
-                  : CompletableFuture.completedFuture(null);
-            });
+        .thenCompose(current -> {
+          CatalogGroup row = view.catalog().group(id);
+          return row != null && isReplaced(row)
+              ? removal.delete(id, null)
+              : CompletableFuture.completedFuture(null);
+        });
   }
 
   private CompletableFuture<Void> reportFailure(int id, boolean hasFailed) {
@@ -389,14 +387,13 @@ public final class LocalReplicas {
                 .thenCompose(copied -> former.reportCopy(row))
                 .thenCompose(reported -> open(row, type, founders))
             : open(row, type, founders);
-    return opened.whenComplete(
-        (nothing, failure) -> {
-          var unused = failure == null ? unopenable.remove(id) : unopenable.add(id);
-          failures.opened(row, failure);
-          versions.opened(row);
-          opening.remove(id);
-          unsettled.changed(id);
-        });
+    return opened.whenComplete((nothing, failure) -> {
+      var unused = failure == null ? unopenable.remove(id) : unopenable.add(id);
+      failures.opened(row, failure);
+      versions.opened(row);
+      opening.remove(id);
+      unsettled.changed(id);
+    });
   }
 
   private CompletableFuture<Void> open(CatalogGroup row, GroupType type, List<Member> founders) {

@@ -115,16 +115,15 @@ public final class ReplicaRemoval {
     return groups
         .close(group)
         .thenCompose(closed -> groups.lastInstance(group))
-        .thenCompose(
-            last ->
-                last > copied.getUpTo()
-                    ? setAside(
-                        group,
-                        "it has instances up to "
-                            + last
-                            + ", and the recovery is known to have copied only "
-                            + copied.getUpTo())
-                    : delete(group));
+        .thenCompose(last ->
+            last > copied.getUpTo()
+                ? setAside(
+                    group,
+                    "it has instances up to "
+                        + last
+                        + ", and the recovery is known to have copied only "
+                        + copied.getUpTo())
+                : delete(group));
   }
 
   private CompletableFuture<Void> delete(int group) {
@@ -178,18 +177,17 @@ public final class ReplicaRemoval {
       return;
     }
     uncleaned.remove(group);
-    types.forEach(
-        (name, type) -> {
-          try {
-            type.removed(group);
-          } catch (Exception failed) {
-            uncleaned.add(group);
-            log.error(
-                "Group {}: the type {} has failed to clean up after the removal.",
-                labels.ofGroup(group),
-                name,
-                printable(failed));
-          }
-        });
+    types.forEach((name, type) -> {
+      try {
+        type.removed(group);
+      } catch (Exception failed) {
+        uncleaned.add(group);
+        log.error(
+            "Group {}: the type {} has failed to clean up after the removal.",
+            labels.ofGroup(group),
+            name,
+            printable(failed));
+      }
+    });
   }
 }

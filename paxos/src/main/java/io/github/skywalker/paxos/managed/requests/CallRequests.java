@@ -231,11 +231,10 @@ final class CallRequests {
       Group group,
       CompletableFuture<?> result) {
     var unused =
-        result.whenComplete(
-            (found, thrown) -> {
-              answer(from, request, row, group, found, thrown);
-              attempts.answered(request.attempt(), 1);
-            });
+        result.whenComplete((found, thrown) -> {
+          answer(from, request, row, group, found, thrown);
+          attempts.answered(request.attempt(), 1);
+        });
     attempts.begun(request.attempt(), 1);
   }
 }

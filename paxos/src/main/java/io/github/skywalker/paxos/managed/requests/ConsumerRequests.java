@@ -55,11 +55,10 @@ record ConsumerRequests(ClusterView view, ClientRights rights) {
     return catalog
         .reads()
         .libraryBarrier(null)
-        .thenCompose(
-            current ->
-                followsAll && consumers().find(type, name) == null
-                    ? propose(change, catalog)
-                    : CompletableFuture.completedFuture(null))
+        .thenCompose(current ->
+            followsAll && consumers().find(type, name) == null
+                ? propose(change, catalog)
+                : CompletableFuture.completedFuture(null))
         .thenApply(known -> missed(from, type, name, followsAll));
   }
 

@@ -96,10 +96,9 @@ public final class FeedRequests implements WatchedGroups {
     CatalogState state = view.catalog();
     FeedAnswer.Builder page = FeedAnswer.newBuilder().setAdditions(state.additions());
     state.groupsFrom(wanted.getFrom()).stream()
-        .filter(
-            row ->
-                row.getId() != Catalog.GROUP
-                    && (wanted.getType().isEmpty() || wanted.getType().equals(row.getType())))
+        .filter(row ->
+            row.getId() != Catalog.GROUP
+                && (wanted.getType().isEmpty() || wanted.getType().equals(row.getType())))
         .filter(row -> rights.allow(from, action, row))
         .limit(PAGE_GROUPS)
         .forEach(row -> page.addGroups(listed(row)));

@@ -92,14 +92,13 @@ final class GroupsInCatalog implements KnownGroups {
     return catalog
         .reads()
         .libraryBarrier(catchUpTime)
-        .handle(
-            (applied, failure) -> {
-              trustsNames = true;
-              if (failure != null) {
-                throw new NodeException(Status.UNAVAILABLE, RequestTargets.SILENT_CATALOG);
-              }
-              return applied;
-            });
+        .handle((applied, failure) -> {
+          trustsNames = true;
+          if (failure != null) {
+            throw new NodeException(Status.UNAVAILABLE, RequestTargets.SILENT_CATALOG);
+          }
+          return applied;
+        });
   }
 
   @Override

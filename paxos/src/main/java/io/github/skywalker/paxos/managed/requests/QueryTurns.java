@@ -142,11 +142,10 @@ final class QueryTurns {
     public Reading<Object> call() {
       Reading<byte[]> reading = asked.queries.apply(index);
       boolean isCaptured = reading.release() != null;
-      return reading.then(
-          machine ->
-              asked.from.isGone() || mustWait(this)
-                  ? NOT_ASKED
-                  : hold(this, isCaptured ? compute(machine) : machine.get()));
+      return reading.then(machine ->
+          asked.from.isGone() || mustWait(this)
+              ? NOT_ASKED
+              : hold(this, isCaptured ? compute(machine) : machine.get()));
     }
 
     private byte[] compute(Supplier<byte[]> machine) {

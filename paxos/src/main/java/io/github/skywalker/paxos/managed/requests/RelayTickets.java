@@ -222,9 +222,8 @@ final class RelayTickets {
   /** Ends the tickets whose requests or replies are lost, and returns them. */
   synchronized List<Ticket> endLost(long now) {
     // Only a request to a group can take long. Those of other kinds may share the id of an attempt.
-    return endIf(
-        ticket ->
-            now - ticket.sentAt > LOST_NANOS && (!ticket.isForGroup() || isSilent(ticket, now)));
+    return endIf(ticket ->
+        now - ticket.sentAt > LOST_NANOS && (!ticket.isForGroup() || isSilent(ticket, now)));
   }
 
   private boolean isSilent(Ticket ticket, long now) {

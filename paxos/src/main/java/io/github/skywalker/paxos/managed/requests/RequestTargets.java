@@ -80,14 +80,13 @@ final class RequestTargets {
           catalog
               .reads()
               .libraryBarrier(null)
-              .whenComplete(
-                  (applied, failure) -> {
-                    if (failure == null && find(from, request) == null) {
-                      from.reply(noGroup(from, request));
-                    } else {
-                      from.reply(again.setDetail(failure == null ? "" : SILENT_CATALOG).build());
-                    }
-                  });
+              .whenComplete((applied, failure) -> {
+                if (failure == null && find(from, request) == null) {
+                  from.reply(noGroup(from, request));
+                } else {
+                  from.reply(again.setDetail(failure == null ? "" : SILENT_CATALOG).build());
+                }
+              });
     }
   }
 

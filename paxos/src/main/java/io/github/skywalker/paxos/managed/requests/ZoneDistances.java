@@ -45,11 +45,10 @@ public final class ZoneDistances {
                 micros -> all.computeIfAbsent(zones, first -> new ArrayList<>()).add(micros));
       }
     }
-    all.forEach(
-        (zones, times) -> {
-          times.sort(Comparator.naturalOrder());
-          medians.put(zones, times.get(times.size() / 2));
-        });
+    all.forEach((zones, times) -> {
+      times.sort(Comparator.naturalOrder());
+      medians.put(zones, times.get(times.size() / 2));
+    });
   }
 
   /** Returns the round trip between two zones; empty if none of their nodes have measured one. */
@@ -60,11 +59,10 @@ public final class ZoneDistances {
 
   public List<Layout.RoundTrip> all() {
     List<Layout.RoundTrip> all = new ArrayList<>();
-    medians.forEach(
-        (zones, micros) ->
-            all.add(
-                new Layout.RoundTrip(
-                    zones.first, zones.second, Duration.of(micros, ChronoUnit.MICROS))));
+    medians.forEach((zones, micros) ->
+        all.add(
+            new Layout.RoundTrip(
+                zones.first, zones.second, Duration.of(micros, ChronoUnit.MICROS))));
     return all;
   }
 }

@@ -90,16 +90,14 @@ public final class BackupCalls implements NodeCheckpoints {
         at == node.self().nodeId()
             ? carryOut(request).thenApply(ControlAnswer.Builder::build)
             : channel.ask(at, ControlRequest.newBuilder().setBackup(request), seconds);
-    return answered.thenApply(
-        answer -> {
-          ControlResult result = ControlCodec.read(answer);
-          if (!result.isOk()) {
-            throw new NodeException(
-                result.status(),
-                "node " + channel.labels.ofNode(at) + " reports: " + result.detail());
-          }
-          return answer;
-        });
+    return answered.thenApply(answer -> {
+      ControlResult result = ControlCodec.read(answer);
+      if (!result.isOk()) {
+        throw new NodeException(
+            result.status(), "node " + channel.labels.ofNode(at) + " reports: " + result.detail());
+      }
+      return answer;
+    });
   }
 
   private CompletableFuture<ControlAnswer.Builder> carryOut(BackupRequest request) {
@@ -126,14 +124,13 @@ public final class BackupCalls implements NodeCheckpoints {
     if (request.hasBackup()) {
       var unused =
           carryOut(request.getBackup())
-              .thenAccept(
-                  answer ->
-                      network.send(
-                          from,
-                          answer.getPiece().isEmpty() ? Network.Lane.PROMPT : Network.Lane.BULK,
-                          Envelope.newBuilder()
-                              .setControlAnswer(answer.setId(request.getId()))
-                              .build()));
+              .thenAccept(answer ->
+                  network.send(
+                      from,
+                      answer.getPiece().isEmpty() ? Network.Lane.PROMPT : Network.Lane.BULK,
+                      Envelope.newBuilder()
+                          .setControlAnswer(answer.setId(request.getId()))
+                          .build()));
       return true;
     }
     if (message.getControlAnswer().getId() < 0) {

@@ -76,25 +76,22 @@ final class ControlChannel {
         step == ImportStep.Kind.WRITE || step == ImportStep.Kind.DISCARD
             ? Network.Lane.BULK
             : Network.Lane.PROMPT;
-    loop.execute(
-        () ->
-            inquiries.ask(
-                () -> answer.isDone() || startOf(to) != start ? List.of() : List.of(to),
-                (node, id) ->
-                    peers.network.send(
-                        node,
-                        lane,
-                        Envelope.newBuilder().setControlRequest(request.setId(id)).build()),
-                Inquiries.Timing.once(
-                    TimeUnit.SECONDS.toNanos(seconds), TimeUnit.SECONDS.toNanos(ANSWER_SECONDS)),
-                result -> {
-                  ControlAnswer given = result.answers().get(to);
-                  if (given != null) {
-                    answer.complete(given);
-                  } else {
-                    answer.completeExceptionally(unanswered(to, seconds, result.ending()));
-                  }
-                }));
+    loop.execute(() ->
+        inquiries.ask(
+            () -> answer.isDone() || startOf(to) != start ? List.of() : List.of(to),
+            (node, id) ->
+                peers.network.send(
+                    node, lane, Envelope.newBuilder().setControlRequest(request.setId(id)).build()),
+            Inquiries.Timing.once(
+                TimeUnit.SECONDS.toNanos(seconds), TimeUnit.SECONDS.toNanos(ANSWER_SECONDS)),
+            result -> {
+              ControlAnswer given = result.answers().get(to);
+              if (given != null) {
+                answer.complete(given);
+              } else {
+                answer.completeExceptionally(unanswered(to, seconds, result.ending()));
+              }
+            }));
     return answer;
   }
 

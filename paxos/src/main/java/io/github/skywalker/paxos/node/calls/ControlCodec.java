@@ -52,19 +52,18 @@ final class ControlCodec {
 
   static ResultRow write(Map<String, Object> row) {
     ResultRow.Builder written = ResultRow.newBuilder();
-    row.forEach(
-        (name, value) -> {
-          ResultField.Builder field = written.addFieldsBuilder().setName(name);
-          if (value instanceof Long number) {
-            field.setNumber(number);
-          } else if (value instanceof Boolean flag) {
-            field.setFlag(flag);
-          } else if (value instanceof List<?> list) {
-            list.forEach(each -> field.addList(each.toString()));
-          } else {
-            field.setText(value.toString());
-          }
-        });
+    row.forEach((name, value) -> {
+      ResultField.Builder field = written.addFieldsBuilder().setName(name);
+      if (value instanceof Long number) {
+        field.setNumber(number);
+      } else if (value instanceof Boolean flag) {
+        field.setFlag(flag);
+      } else if (value instanceof List<?> list) {
+        list.forEach(each -> field.addList(each.toString()));
+      } else {
+        field.setText(value.toString());
+      }
+    });
     return written.build();
   }
 

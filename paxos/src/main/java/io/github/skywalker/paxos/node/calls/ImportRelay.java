@@ -35,14 +35,13 @@ record ImportRelay(int self, ImportSteps steps, ControlChannel channel, OpenCall
     var unused =
         completedFuture(step)
             .thenCompose(this::run)
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure == null) {
-                    result.complete(done.toByteArray());
-                  } else {
-                    result.completeExceptionally(failure);
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              if (failure == null) {
+                result.complete(done.toByteArray());
+              } else {
+                result.completeExceptionally(failure);
+              }
+            });
     return result;
   }
 
@@ -55,11 +54,10 @@ record ImportRelay(int self, ImportSteps steps, ControlChannel channel, OpenCall
     List<CompletableFuture<ImportAnswer>> answers =
         step.getNodesList().stream().distinct().map(node -> ask(node, step)).toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            all ->
-                ImportResult.newBuilder()
-                    .addAllAnswers(answers.stream().map(CompletableFuture::join).toList())
-                    .build());
+        .thenApply(all ->
+            ImportResult.newBuilder()
+                .addAllAnswers(answers.stream().map(CompletableFuture::join).toList())
+                .build());
   }
 
   private CompletableFuture<ImportAnswer> ask(int node, ImportStep step) {
@@ -72,20 +70,17 @@ record ImportRelay(int self, ImportSteps steps, ControlChannel channel, OpenCall
                     node,
                     ControlRequest.newBuilder().setImportStep(step),
                     step.getKind() == ImportStep.Kind.WRITE ? WRITE_SECONDS : STEP_SECONDS)
-                .thenApply(
-                    given ->
-                        given.hasImported()
-                            ? given.getImported()
-                            : refused.setRefusal("it has refused: " + given.getDetail()).build());
+                .thenApply(given ->
+                    given.hasImported()
+                        ? given.getImported()
+                        : refused.setRefusal("it has refused: " + given.getDetail()).build());
     return answer
         .exceptionally(failure -> refused.setRefusal(Request.reason(failure)).build())
-        .thenApply(
-            given ->
-                given.getRefusal().isEmpty()
-                    ? given
-                    : given.toBuilder()
-                        .setRefusal(
-                            "Node " + channel.labels.ofNode(node) + ": " + given.getRefusal())
-                        .build());
+        .thenApply(given ->
+            given.getRefusal().isEmpty()
+                ? given
+                : given.toBuilder()
+                    .setRefusal("Node " + channel.labels.ofNode(node) + ": " + given.getRefusal())
+                    .build());
   }
 }

@@ -37,13 +37,12 @@ final class KeptLogs {
 
   /** Notes the request of a backup. */
   void asked(Log log) {
-    loop.execute(
-        () -> {
-          if (askedAt.isEmpty()) {
-            forgetLater();
-          }
-          askedAt.put(log, clock.nanos());
-        });
+    loop.execute(() -> {
+      if (askedAt.isEmpty()) {
+        forgetLater();
+      }
+      askedAt.put(log, clock.nanos());
+    });
   }
 
   private void forgetLater() {

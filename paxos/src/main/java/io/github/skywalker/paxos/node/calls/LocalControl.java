@@ -134,13 +134,11 @@ public final class LocalControl implements NodeControl {
         ? found
             .failedCommands()
             .lastForBackup()
-            .thenCompose(
-                upTo ->
-                    loops.callSlowTask(
-                        () ->
-                            checkpointing
-                                .sending()
-                                .offerWithLog(found.view().founding(), upTo, found::readChosen)))
+            .thenCompose(upTo ->
+                loops.callSlowTask(() ->
+                    checkpointing
+                        .sending()
+                        .offerWithLog(found.view().founding(), upTo, found::readChosen)))
         : checkpointing.checkpoints().take();
   }
 

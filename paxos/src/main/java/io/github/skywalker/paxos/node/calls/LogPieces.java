@@ -47,16 +47,13 @@ record LogPieces(Loops loops, int maxPieceBytes) {
     }
     int room = Math.min(length, maxPieceBytes);
     return lastExecuted(group)
-        .thenCompose(
-            upTo ->
-                mayHaveMessages(group)
-                    ? group
-                        .lastReadable()
-                        .thenCompose(
-                            readable ->
-                                loops.readForBackup(
-                                    () -> piece(group, after, upTo, readable, room)))
-                    : loops.callSlowTask(() -> new byte[0]));
+        .thenCompose(upTo ->
+            mayHaveMessages(group)
+                ? group
+                    .lastReadable()
+                    .thenCompose(readable ->
+                        loops.readForBackup(() -> piece(group, after, upTo, readable, room)))
+                : loops.callSlowTask(() -> new byte[0]));
   }
 
   /** Returns an instance that no replica had exceeded when the call began. */

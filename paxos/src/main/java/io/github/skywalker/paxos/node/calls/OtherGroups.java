@@ -52,13 +52,11 @@ final class OtherGroups {
     }
     CompletableFuture<SortedMap<Integer, ControlResult>> all = new CompletableFuture<>();
     var unused =
-        asked.thenRun(
-            () -> {
-              hosts.forEach(
-                  (group, nodes) ->
-                      own.merge(group, result(group, nodes, change), OtherGroups::worse));
-              complete(all, own);
-            });
+        asked.thenRun(() -> {
+          hosts.forEach(
+              (group, nodes) -> own.merge(group, result(group, nodes, change), OtherGroups::worse));
+          complete(all, own);
+        });
     return all;
   }
 
@@ -83,15 +81,12 @@ final class OtherGroups {
     int next = first + ClusterControl.MAX_SHOWN_GROUPS;
     return control
         .report(node, new ClusterControl.GroupSelection("", first, ClusterControl.MAX_SHOWN_GROUPS))
-        .thenCompose(
-            report -> {
-              report
-                  .shownGroups()
-                  .forEach(each -> members.putIfAbsent(each.group(), each.members()));
-              return next < report.foundGroups()
-                  ? ask(node, next)
-                  : CompletableFuture.completedFuture(null);
-            })
+        .thenCompose(report -> {
+          report.shownGroups().forEach(each -> members.putIfAbsent(each.group(), each.members()));
+          return next < report.foundGroups()
+              ? ask(node, next)
+              : CompletableFuture.completedFuture(null);
+        })
         .exceptionally(unanswered -> null);
   }
 

@@ -85,25 +85,23 @@ record PeerControl(ControlChannel channel, int node) implements NodeControl {
   @Override
   public CompletableFuture<SortedMap<Integer, ControlResult>> updateAddresses() {
     return run("update-addresses", List.of())
-        .thenApply(
-            rows -> {
-              SortedMap<Integer, ControlResult> results = new TreeMap<>();
-              rows.stream()
-                  .map(Row::new)
-                  .forEach(row -> results.put((int) row.number("group"), ControlCodec.read(row)));
-              return results;
-            });
+        .thenApply(rows -> {
+          SortedMap<Integer, ControlResult> results = new TreeMap<>();
+          rows.stream()
+              .map(Row::new)
+              .forEach(row -> results.put((int) row.number("group"), ControlCodec.read(row)));
+          return results;
+        });
   }
 
   CompletableFuture<ControlResult> raiseVersions(int group) {
     return run("raise-versions", List.of(Integer.toString(group)))
-        .thenApply(
-            rows ->
-                rows.isEmpty()
-                    ? ControlResult.of(
-                        Status.UNAVAILABLE,
-                        "group " + channel.labels.ofGroup(group) + " is moving, so try again")
-                    : ControlCodec.read(new Row(rows.get(0))))
+        .thenApply(rows ->
+            rows.isEmpty()
+                ? ControlResult.of(
+                    Status.UNAVAILABLE,
+                    "group " + channel.labels.ofGroup(group) + " is moving, so try again")
+                : ControlCodec.read(new Row(rows.get(0))))
         .exceptionally(ControlResult::ofFailure);
   }
 
@@ -125,11 +123,10 @@ record PeerControl(ControlChannel channel, int node) implements NodeControl {
   private CompletableFuture<ControlAnswer> require(ControlRequest.Builder request, long seconds) {
     return channel
         .ask(node, request, seconds)
-        .thenApply(
-            answer -> {
-              require(ControlCodec.read(answer));
-              return answer;
-            });
+        .thenApply(answer -> {
+          require(ControlCodec.read(answer));
+          return answer;
+        });
   }
 
   private static void require(ControlResult result) {

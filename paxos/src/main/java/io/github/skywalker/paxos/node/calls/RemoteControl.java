@@ -202,11 +202,10 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
   public CompletableFuture<String> foundCluster() {
     return peers
         .foundStaticGroups()
-        .thenCompose(
-            founded ->
-                managed == null
-                    ? completedFuture(options.clusterName())
-                    : managed.catalog().foundCluster());
+        .thenCompose(founded ->
+            managed == null
+                ? completedFuture(options.clusterName())
+                : managed.catalog().foundCluster());
   }
 
   @Override
@@ -344,21 +343,20 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
         ControlRequest.newBuilder().setStatus(ReportCodec.write(shown));
     return channel
         .ask(nodeId, request, ControlChannel.ANSWER_SECONDS)
-        .thenApply(
-            answer -> {
-              if (!answer.hasNode()) {
-                throw new NodeException(Status.UNAVAILABLE, ControlCodec.read(answer).detail());
-              }
-              try {
-                return ReportCodec.read(answer.getNode());
-              } catch (IllegalArgumentException malformed) {
-                throw new NodeException(
-                    Status.UNAVAILABLE,
-                    String.format(
-                        "node %s has sent a malformed report: %s",
-                        channel.labels.ofNode(nodeId), malformed.getMessage()));
-              }
-            });
+        .thenApply(answer -> {
+          if (!answer.hasNode()) {
+            throw new NodeException(Status.UNAVAILABLE, ControlCodec.read(answer).detail());
+          }
+          try {
+            return ReportCodec.read(answer.getNode());
+          } catch (IllegalArgumentException malformed) {
+            throw new NodeException(
+                Status.UNAVAILABLE,
+                String.format(
+                    "node %s has sent a malformed report: %s",
+                    channel.labels.ofNode(nodeId), malformed.getMessage()));
+          }
+        });
   }
 
   @Override
@@ -370,16 +368,15 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
         ControlRequest.newBuilder().setCheckStop(CheckStop.getDefaultInstance());
     return channel
         .ask(nodeId, request, ControlChannel.ANSWER_SECONDS)
-        .thenApply(
-            answer -> {
-              if (!ControlCodec.read(answer).isOk()) {
-                throw new NodeException(Status.UNAVAILABLE, ControlCodec.read(answer).detail());
-              }
-              return new StopCheck(
-                  answer.getObstaclesList().stream()
-                      .map(each -> NodeLabels.named(ReportCodec.read(each), channel.labels))
-                      .toList());
-            });
+        .thenApply(answer -> {
+          if (!ControlCodec.read(answer).isOk()) {
+            throw new NodeException(Status.UNAVAILABLE, ControlCodec.read(answer).detail());
+          }
+          return new StopCheck(
+              answer.getObstaclesList().stream()
+                  .map(each -> NodeLabels.named(ReportCodec.read(each), channel.labels))
+                  .toList());
+        });
   }
 
   @Override
@@ -391,13 +388,12 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
   public CompletableFuture<ControlResult> moveMaster(int group, int nodeId) {
     long deadline = clock.nanos() + TAKE_OVER_LEASES * options.lease().toNanos();
     return transferAt(node.groups().contains(group) ? self : nodeId, group, nodeId, MAX_HOPS)
-        .thenCompose(
-            told ->
-                !told.result.isOk()
-                    ? completedFuture(told.result)
-                    : told.by == nodeId
-                        ? completedFuture(withDetail(told.result, "the member leads already"))
-                        : awaitLead(group, nodeId, deadline));
+        .thenCompose(told ->
+            !told.result.isOk()
+                ? completedFuture(told.result)
+                : told.by == nodeId
+                    ? completedFuture(withDetail(told.result, "the member leads already"))
+                    : awaitLead(group, nodeId, deadline));
   }
 
   /**
@@ -490,16 +486,15 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
     } else if (waiting.incrementAndGet() > MAX_WAITING) {
       waiting.decrementAndGet();
     } else {
-      loop.execute(
-          () -> {
-            waiting.decrementAndGet();
-            ControlRequest request = message.getControlRequest();
-            var unused =
-                completedFuture(request)
-                    .thenCompose(this::carryOut)
-                    .exceptionally(failure -> refusal(Request.reason(failure)))
-                    .thenAccept(answer -> channel.answer(from, answer.setId(request.getId())));
-          });
+      loop.execute(() -> {
+        waiting.decrementAndGet();
+        ControlRequest request = message.getControlRequest();
+        var unused =
+            completedFuture(request)
+                .thenCompose(this::carryOut)
+                .exceptionally(failure -> refusal(Request.reason(failure)))
+                .thenAccept(answer -> channel.answer(from, answer.setId(request.getId())));
+      });
     }
   }
 
@@ -523,10 +518,9 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
       case CHECK_STOP ->
           replicas
               .checkStop(loop, options.lease())
-              .thenApply(
-                  check ->
-                      done.addAllObstacles(
-                          check.obstacles().stream().map(ReportCodec::write).toList()));
+              .thenApply(check ->
+                  done.addAllObstacles(
+                      check.obstacles().stream().map(ReportCodec::write).toList()));
       case RUN -> run(request.getRun(), done);
       case IMPORT_STEP ->
           local.imports.carryOut(request.getImportStep()).thenApply(done::setImported);
@@ -541,21 +535,19 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
     }
     return local
         .run(request.getName(), request.getArgumentsList())
-        .thenApply(
-            rows -> {
-              rows.forEach(row -> answer.addRows(ControlCodec.write(row)));
-              return answer.build().getSerializedSize() <= options.maxFrameBytes() / 2
-                  ? answer
-                  : refusal(
-                      "the result of node "
-                          + channel.labels.ofNode(self)
-                          + " is too large for a message. Use the admin port of that node");
-            })
-        .exceptionally(
-            failure ->
-                Operations.named(request.getName()).mayNotApply()
-                    ? ControlCodec.write(ControlResult.ofFailure(failure))
-                    : refusal(Request.reason(failure)));
+        .thenApply(rows -> {
+          rows.forEach(row -> answer.addRows(ControlCodec.write(row)));
+          return answer.build().getSerializedSize() <= options.maxFrameBytes() / 2
+              ? answer
+              : refusal(
+                  "the result of node "
+                      + channel.labels.ofNode(self)
+                      + " is too large for a message. Use the admin port of that node");
+        })
+        .exceptionally(failure ->
+            Operations.named(request.getName()).mayNotApply()
+                ? ControlCodec.write(ControlResult.ofFailure(failure))
+                : refusal(Request.reason(failure)));
   }
 
   private ControlAnswer.Builder earlierVersion() {

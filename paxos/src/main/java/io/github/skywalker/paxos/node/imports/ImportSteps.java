@@ -218,11 +218,10 @@ public final class ImportSteps {
         isStatic ? staticGroup(step.getGroup()) : row == null ? null : groups.get(row.getId());
     boolean awaits = group != null && group.view().awaitsState(); // First: it may end at any time.
     if (group != null && group.view().chosenUpTo() > 0) {
-      return afterSync(
-          () -> {
-            directory().deleteStatesFor(step);
-            return completedFuture(withNotes(step, answer.setHasBegun(true)));
-          });
+      return afterSync(() -> {
+        directory().deleteStatesFor(step);
+        return completedFuture(withNotes(step, answer.setHasBegun(true)));
+      });
     }
     if (isStatic && !awaits) {
       throw new IOException(
@@ -243,11 +242,10 @@ public final class ImportSteps {
             requireRoom(step.getData().size());
             pieces.write(state, step.getFile(), step.getOffset(), step.getData());
             if (BackgroundSync.isDue(step.getOffset(), step.getData().size())) {
-              return afterSync(
-                  () -> {
-                    sync.start(state, step.getFile());
-                    return completedFuture(withNotes(step, answer));
-                  });
+              return afterSync(() -> {
+                sync.start(state, step.getFile());
+                return completedFuture(withNotes(step, answer));
+              });
             }
           }
         }

@@ -94,18 +94,17 @@ final class StateTrial {
     List<StateMachine> machines = new ArrayList<>();
     deleteScratch();
     try {
-      guarded(
-          () -> {
-            for (int i = 0; i < suppliers.size(); i++) {
-              StateMachine running = group.machines().get(i);
-              machines.add(second(running, suppliers.get(i)));
-              if (machines.get(i).machineId() != running.machineId()) {
-                throw new UnfitException(
-                    nameOf(running) + " has a factory that returns another machineId");
-              }
-            }
-            load(machines);
-          });
+      guarded(() -> {
+        for (int i = 0; i < suppliers.size(); i++) {
+          StateMachine running = group.machines().get(i);
+          machines.add(second(running, suppliers.get(i)));
+          if (machines.get(i).machineId() != running.machineId()) {
+            throw new UnfitException(
+                nameOf(running) + " has a factory that returns another machineId");
+          }
+        }
+        load(machines);
+      });
     } finally {
       close(machines);
       deleteScratch();
@@ -121,12 +120,11 @@ final class StateTrial {
     disk.createDirectories(scratch);
     return supplier
         .createIn(scratch)
-        .orElseThrow(
-            () ->
-                new UnfitException(
-                    nameOf(running)
-                        + " stores its own state, so its factory needs MachineSupplier.createIn"
-                        + " for the trial"));
+        .orElseThrow(() ->
+            new UnfitException(
+                nameOf(running)
+                    + " stores its own state, so its factory needs MachineSupplier.createIn"
+                    + " for the trial"));
   }
 
   private void deleteScratch() throws IOException {
@@ -137,12 +135,11 @@ final class StateTrial {
   void run(GroupType type) throws IOException {
     GroupOptions.Builder group = GroupOptions.builder(NO_GROUP);
     try {
-      guarded(
-          () -> {
-            type.removed(NO_GROUP); // An earlier process may have ended during a trial.
-            type.configure(group);
-            load(group.build().machines());
-          });
+      guarded(() -> {
+        type.removed(NO_GROUP); // An earlier process may have ended during a trial.
+        type.configure(group);
+        load(group.build().machines());
+      });
     } finally {
       close(group.machines());
       guarded(() -> type.removed(NO_GROUP));

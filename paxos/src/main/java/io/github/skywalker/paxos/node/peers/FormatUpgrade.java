@@ -120,14 +120,13 @@ public final class FormatUpgrade {
 
   /** Receives a question or an answer of another node. Thread: any. */
   public void received(int from, int boot, Envelope message) {
-    loop.execute(
-        () -> {
-          if (message.hasUpgrade()) {
-            answer(from, message.getUpgrade());
-          } else if (present != null) {
-            present.answered(from, message.getUpgradeAnswer());
-          }
-        });
+    loop.execute(() -> {
+      if (message.hasUpgrade()) {
+        answer(from, message.getUpgrade());
+      } else if (present != null) {
+        present.answered(from, message.getUpgradeAnswer());
+      }
+    });
   }
 
   private void answer(int from, Upgrade asked) {
@@ -290,18 +289,17 @@ public final class FormatUpgrade {
       present = null;
       List<CompletableFuture<Formats>> all = List.copyOf(futures);
       futures.clear();
-      callbacks.execute(
-          () -> {
-            for (CompletableFuture<Formats> future : all) {
-              if (refusal == null) {
-                future.complete(formats());
-              } else {
-                future.completeExceptionally(
-                    new NodeException(
-                        Status.UNAVAILABLE, "The upgrade cannot be finalized: " + refusal));
-              }
-            }
-          });
+      callbacks.execute(() -> {
+        for (CompletableFuture<Formats> future : all) {
+          if (refusal == null) {
+            future.complete(formats());
+          } else {
+            future.completeExceptionally(
+                new NodeException(
+                    Status.UNAVAILABLE, "The upgrade cannot be finalized: " + refusal));
+          }
+        }
+      });
     }
   }
 }

@@ -214,20 +214,19 @@ public final class PeerAdmission implements Admission {
       log.warn("The cluster has finalized format {}, which this version cannot read.", format);
       return;
     }
-    loop.execute(
-        () -> {
-          try {
-            if (mayFollow(node, format)) {
-              directory.finalizeFormat(format);
-            }
-          } catch (IOException failed) {
-            log.warn(
-                "The cluster has finalized its upgrade, but this node cannot write its data"
-                    + " directory in format {}.",
-                format,
-                failed);
-          }
-        });
+    loop.execute(() -> {
+      try {
+        if (mayFollow(node, format)) {
+          directory.finalizeFormat(format);
+        }
+      } catch (IOException failed) {
+        log.warn(
+            "The cluster has finalized its upgrade, but this node cannot write its data"
+                + " directory in format {}.",
+            format,
+            failed);
+      }
+    });
   }
 
   /**
@@ -278,11 +277,10 @@ public final class PeerAdmission implements Admission {
                   }
                 },
                 loop)
-            .exceptionally(
-                fault -> {
-                  verdict.completeExceptionally(fault);
-                  return null;
-                });
+            .exceptionally(fault -> {
+              verdict.completeExceptionally(fault);
+              return null;
+            });
       } else {
         store(hello);
         refused.remove(node);

@@ -49,11 +49,10 @@ public final class StartCheck {
       return;
     }
     Waiting wait = new Waiting(members, then);
-    loop.execute(
-        () -> {
-          waiting.add(wait);
-          runAnswered();
-        });
+    loop.execute(() -> {
+      waiting.add(wait);
+      runAnswered();
+    });
     loop.at(clock.nanos() + timeoutNanos, () -> end(wait));
   }
 

@@ -124,12 +124,11 @@ final class BallotReleases {
       if (unacknowledged.isEmpty()) {
         retry = null;
       }
-      unacknowledged.forEach(
-          (node, ballots) -> {
-            if (timer.mayRepeat(node)) {
-              ballots.forEach(ballot -> out.send(node, new Message.Release(ballot)));
-            }
-          });
+      unacknowledged.forEach((node, ballots) -> {
+        if (timer.mayRepeat(node)) {
+          ballots.forEach(ballot -> out.send(node, new Message.Release(ballot)));
+        }
+      });
     }
   }
 

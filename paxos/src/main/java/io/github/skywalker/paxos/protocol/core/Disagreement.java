@@ -322,12 +322,11 @@ final class Disagreement {
 
   private List<Integer> nodesWith(Answer answer) {
     List<Integer> nodes = new ArrayList<>();
-    answers.forEach(
-        (node, its) -> {
-          if (its == answer) {
-            nodes.add(node);
-          }
-        });
+    answers.forEach((node, its) -> {
+      if (its == answer) {
+        nodes.add(node);
+      }
+    });
     return nodes;
   }
 

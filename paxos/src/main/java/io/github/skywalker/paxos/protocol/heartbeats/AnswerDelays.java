@@ -101,12 +101,11 @@ final class AnswerDelays {
   /** Returns the connected peers of which an answer has arrived within the lease, however late. */
   Set<Integer> reached(long now) {
     Set<Integer> reached = new TreeSet<>();
-    peers.forEach(
-        (node, peer) -> {
-          if (now - peer.lastAnswered < leaseNanos) {
-            reached.add(node);
-          }
-        });
+    peers.forEach((node, peer) -> {
+      if (now - peer.lastAnswered < leaseNanos) {
+        reached.add(node);
+      }
+    });
     return reached;
   }
 
@@ -114,16 +113,15 @@ final class AnswerDelays {
   Map<Integer, Integer> slowPeers() {
     Map<Integer, Integer> slow = new TreeMap<>();
     long ownDelay = Arrays.stream(lateness).sum() / SAMPLES;
-    peers.forEach(
-        (node, peer) -> {
-          long delay = peer.delay();
-          // When a load begins, the median rises sooner than the means that it is compared with.
-          long lasting = Math.min(delay, peer.meanDelay());
-          if (delay > Math.max(MIN_DELAY_NANOS, leaseNanos / 20)
-              && lasting / FACTOR > Math.max(usualDelay(node), ownDelay)) {
-            slow.put(node, (int) Math.min(Integer.MAX_VALUE, delay / 1_000_000));
-          }
-        });
+    peers.forEach((node, peer) -> {
+      long delay = peer.delay();
+      // When a load begins, the median rises sooner than the means that it is compared with.
+      long lasting = Math.min(delay, peer.meanDelay());
+      if (delay > Math.max(MIN_DELAY_NANOS, leaseNanos / 20)
+          && lasting / FACTOR > Math.max(usualDelay(node), ownDelay)) {
+        slow.put(node, (int) Math.min(Integer.MAX_VALUE, delay / 1_000_000));
+      }
+    });
     return slow;
   }
 

@@ -226,14 +226,11 @@ public final class Heartbeats {
    */
   public Map<Integer, Integer> successors(long now) {
     Map<Integer, Integer> able = new TreeMap<>();
-    peers.forEach(
-        (node, peer) -> {
-          if (grants.hears(node, now)
-              && peer.masterPriority != CLOSING
-              && !grants.isWitness(node)) {
-            able.put(node, peer.masterPriority);
-          }
-        });
+    peers.forEach((node, peer) -> {
+      if (grants.hears(node, now) && peer.masterPriority != CLOSING && !grants.isWitness(node)) {
+        able.put(node, peer.masterPriority);
+      }
+    });
     return able;
   }
 
@@ -247,12 +244,11 @@ public final class Heartbeats {
    */
   public Map<Integer, LinkReport> reports(long now) {
     Map<Integer, LinkReport> reports = new TreeMap<>();
-    peers.forEach(
-        (node, peer) -> {
-          if (grants.hears(node, now)) {
-            reports.put(node, peer.links);
-          }
-        });
+    peers.forEach((node, peer) -> {
+      if (grants.hears(node, now)) {
+        reports.put(node, peer.links);
+      }
+    });
     return reports;
   }
 

@@ -149,12 +149,11 @@ public record GroupFacts(
 
   /** Returns whether the machines on a node lack values that were chosen while it was away. */
   public boolean hasMissedValues(int node, long appliedUpTo, int master) {
-    return has(
-        each ->
-            each.node() != node
-                && (each.presence() == Presence.UNREPORTED
-                    ? each.isUp() && each.node() == master
-                    : each.votes() && each.progress().catchUpTo() > appliedUpTo));
+    return has(each ->
+        each.node() != node
+            && (each.presence() == Presence.UNREPORTED
+                ? each.isUp() && each.node() == master
+                : each.votes() && each.progress().catchUpTo() > appliedUpTo));
   }
 
   /** Returns whether a node could not vote within a lease, as far as a peer shows. */
@@ -165,9 +164,8 @@ public record GroupFacts(
     long own = on(node).chosenUpTo();
     return members.stream()
         .filter(each -> each.node() != node && each.isUp() && each.presence() != Presence.STRANGER)
-        .anyMatch(
-            each ->
-                (!each.progress().isTimely() && (each.node() == master || !hearsMaster))
-                    || (each.votes() && each.progress().overdueUpTo() > own));
+        .anyMatch(each ->
+            (!each.progress().isTimely() && (each.node() == master || !hearsMaster))
+                || (each.votes() && each.progress().overdueUpTo() > own));
   }
 }

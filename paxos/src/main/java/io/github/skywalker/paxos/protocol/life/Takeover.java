@@ -35,9 +35,8 @@ public enum Takeover {
     boolean needsDecision = group.has(ReplicaFacts::canBeNamed);
     boolean grows = awaitsGrowth(group, isWitness, isEphemeral);
     boolean hasPlace =
-        group.has(
-            each ->
-                each.isGone() && (each.isWitness() ? grows : !isWitness && (each.isUp() || grows)));
+        group.has(each ->
+            each.isGone() && (each.isWitness() ? grows : !isWitness && (each.isUp() || grows)));
     return hasPlace || (isEphemeral && (isPaused || needsDecision)) ? awaiting(group) : NONE;
   }
 }

@@ -113,13 +113,12 @@ public final class HeartbeatCodec {
       return List.of();
     }
     return versions.supported().max(versions.reached()).byMachine().keySet().stream()
-        .map(
-            machine ->
-                MachineVersionMark.newBuilder()
-                    .setMachine(machine)
-                    .setSupported(versions.supported().get(machine))
-                    .setReached(versions.reached().get(machine))
-                    .build())
+        .map(machine ->
+            MachineVersionMark.newBuilder()
+                .setMachine(machine)
+                .setSupported(versions.supported().get(machine))
+                .setReached(versions.reached().get(machine))
+                .build())
         .toList();
   }
 

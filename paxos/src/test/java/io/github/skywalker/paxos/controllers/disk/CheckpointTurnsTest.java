@@ -24,15 +24,14 @@ class CheckpointTurnsTest {
 
   private List<Request> requests(int groups) {
     return IntStream.range(0, groups)
-        .mapToObj(
-            group ->
-                new Request(
-                    group,
-                    ROOM_BYTES,
-                    end -> {
-                      started.add(group);
-                      ends.add(end);
-                    }))
+        .mapToObj(group ->
+            new Request(
+                group,
+                ROOM_BYTES,
+                end -> {
+                  started.add(group);
+                  ends.add(end);
+                }))
         .toList();
   }
 

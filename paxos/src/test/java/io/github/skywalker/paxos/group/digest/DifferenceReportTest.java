@@ -125,9 +125,8 @@ final class DifferenceReportTest {
             },
             (machine, digest) -> {},
             () -> {});
-    assertDoesNotThrow(
-        () ->
-            comparison.compare(group, instance, () -> new TreeMap<>(Map.of(1001, state)), source));
+    assertDoesNotThrow(() ->
+        comparison.compare(group, instance, () -> new TreeMap<>(Map.of(1001, state)), source));
     loop.runAll();
   }
 

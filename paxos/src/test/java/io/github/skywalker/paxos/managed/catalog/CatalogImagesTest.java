@@ -35,12 +35,11 @@ final class CatalogImagesTest {
 
   private static List<PlacedNode> nodes(int count) {
     return IntStream.rangeClosed(1, count)
-        .mapToObj(
-            id ->
-                PlacedNode.newBuilder()
-                    .setMember(MessageCodec.write(new Member(id, "db" + id, 7001)))
-                    .setZone("zone-" + id % 3)
-                    .build())
+        .mapToObj(id ->
+            PlacedNode.newBuilder()
+                .setMember(MessageCodec.write(new Member(id, "db" + id, 7001)))
+                .setZone("zone-" + id % 3)
+                .build())
         .toList();
   }
 

@@ -54,11 +54,10 @@ final class MoveTimeoutsTest {
   void theLagAfterATransferIsNotComparedWithTheOneBefore() {
     assertEquals(
         150 + TIMEOUT,
-        overdueAt(
-            now ->
-                now <= 50
-                    ? new MovePosition(now, false, 1, 5 + 2 * now)
-                    : new MovePosition(0, false, Math.min(now - 45, 105), 105)));
+        overdueAt(now ->
+            now <= 50
+                ? new MovePosition(now, false, 1, 5 + 2 * now)
+                : new MovePosition(0, false, Math.min(now - 45, 105), 105)));
   }
 
   @Test

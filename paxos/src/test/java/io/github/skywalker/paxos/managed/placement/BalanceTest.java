@@ -105,12 +105,11 @@ final class BalanceTest {
     List<Placement.Site> sites =
         state
             .nodes()
-            .map(
-                node ->
-                    Placement.Site.of(
-                        node,
-                        !down.contains(node.getMember().getNode()),
-                        node.getState() != CatalogNode.State.ACTIVE))
+            .map(node ->
+                Placement.Site.of(
+                    node,
+                    !down.contains(node.getMember().getNode()),
+                    node.getState() != CatalogNode.State.ACTIVE))
             .toList();
     return Placement.plan(
             sites,

@@ -199,14 +199,13 @@ final class PlacementTest {
   private void assertZones(int count) {
     groups
         .values()
-        .forEach(
-            group ->
-                assertEquals(
-                    count,
-                    group.getMembersList().stream()
-                        .map(node -> sites.get(node).zone())
-                        .distinct()
-                        .count()));
+        .forEach(group ->
+            assertEquals(
+                count,
+                group.getMembersList().stream()
+                    .map(node -> sites.get(node).zone())
+                    .distinct()
+                    .count()));
   }
 
   @Test

@@ -89,14 +89,13 @@ final class ScriptedCluster {
     told.setLength(0);
     List<String> words = new ArrayList<>(Arrays.asList(line.trim().split("\\s+")));
     Map<String, String> options = new TreeMap<>();
-    words.removeIf(
-        word -> {
-          int equals = word.indexOf('=');
-          if (equals > 0) {
-            options.put(word.substring(0, equals), word.substring(equals + 1));
-          }
-          return equals > 0;
-        });
+    words.removeIf(word -> {
+      int equals = word.indexOf('=');
+      if (equals > 0) {
+        options.put(word.substring(0, equals), word.substring(equals + 1));
+      }
+      return equals > 0;
+    });
     String verb = words.remove(0);
     play(verb, words, options);
     return told.toString();

@@ -135,12 +135,11 @@ final class TranscriptFormat implements Message.Handler {
 
   private static String reports(List<Message.Report> reports) {
     return reports.stream()
-        .map(
-            it ->
-                it.instance()
-                    + (it.accepted() == null ? " chosen" : " in " + it.accepted())
-                    + ": "
-                    + of(it.value()))
+        .map(it ->
+            it.instance()
+                + (it.accepted() == null ? " chosen" : " in " + it.accepted())
+                + ": "
+                + of(it.value()))
         .collect(Collectors.joining("; ", "{", "}"));
   }
 

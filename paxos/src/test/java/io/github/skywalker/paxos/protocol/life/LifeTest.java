@@ -272,9 +272,8 @@ final class LifeTest {
             1001,
             List.of(1, 2, 3),
             IntStream.range(0, digests.length())
-                .mapToObj(
-                    i ->
-                        new Evidence.Digest(i + 1, digests.substring(i, i + 1), "1.0", false, 0, 0))
+                .mapToObj(i ->
+                    new Evidence.Digest(i + 1, digests.substring(i, i + 1), "1.0", false, 0, 0))
                 .toList()));
   }
 

@@ -171,11 +171,10 @@ final class SafeRolloutTest {
     Condition group = now.group;
     GroupFacts facts = group.facts();
     return group.nodes(Place::isUp).stream().allMatch(node -> group.isReady(node, facts, now.grace))
-        && !group.has(
-            each ->
-                !each.isUp()
-                    && Takeover.of(facts, each.isWitness(), group.endsWithNode(each), now.isPaused)
-                        == Takeover.AWAITED);
+        && !group.has(each ->
+            !each.isUp()
+                && Takeover.of(facts, each.isWitness(), group.endsWithNode(each), now.isPaused)
+                    == Takeover.AWAITED);
   }
 
   /** Says what a stop does to the group. It does not ask the code that approves stops. */

@@ -121,9 +121,8 @@ final class WayBackTest {
       case NONE -> group;
       case REPAIR_MEMBERS -> {
         require(group.has(isRepairable), "no member can be started");
-        yield group.map(
-            each ->
-                !isRepairable.test(each) ? each : each.in(each.isWitness() ? State.RUNS : started));
+        yield group.map(each ->
+            !isRepairable.test(each) ? each : each.in(each.isWitness() ? State.RUNS : started));
       }
       case NAME_STATE -> {
         require(group.isInDispute() && group.has(Place::runs), "no state can be named (H12)");
@@ -166,12 +165,11 @@ final class WayBackTest {
       }
       node =
           group.nodes(each -> each.is(State.LOST)).stream()
-              .filter(
-                  lost ->
-                      facts
-                          .afterMove(List.of(lost), List.of(Condition.NEW_NODE))
-                          .obstacle(Remainder.Step.MOVE)
-                          .isEmpty())
+              .filter(lost ->
+                  facts
+                      .afterMove(List.of(lost), List.of(Condition.NEW_NODE))
+                      .obstacle(Remainder.Step.MOVE)
+                      .isEmpty())
               .findFirst()
               .orElseThrow(() -> new Refusal("the new node waits for a place that it cannot get"));
     } else if (group.isEphemeral()) {

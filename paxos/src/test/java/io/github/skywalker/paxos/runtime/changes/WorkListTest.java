@@ -120,11 +120,10 @@ final class WorkListTest {
     List<Integer> searched = new ArrayList<>();
     assertEquals(
         Optional.of("group 2"),
-        list.findFirst(
-            group -> {
-              searched.add(group);
-              return Optional.of("group " + group);
-            }));
+        list.findFirst(group -> {
+          searched.add(group);
+          return Optional.of("group " + group);
+        }));
     assertEquals(List.of(2), searched);
     assertEquals(Set.of(2, 3), list.nextRound());
   }

@@ -16,9 +16,8 @@ class HostedMachineTest {
   @Test
   void itOverridesEachMethodOfAMachine() {
     for (Method method : StateMachine.class.getMethods()) {
-      assertDoesNotThrow(
-          () ->
-              HostedMachine.class.getDeclaredMethod(method.getName(), method.getParameterTypes()));
+      assertDoesNotThrow(() ->
+          HostedMachine.class.getDeclaredMethod(method.getName(), method.getParameterTypes()));
     }
   }
 }

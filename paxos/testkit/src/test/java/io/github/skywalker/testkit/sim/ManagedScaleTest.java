@@ -67,11 +67,8 @@ class ManagedScaleTest {
   @Test
   void theClusterConvergesAfterTheLossOfAZone() {
     script.hosts.forEach(Host::start);
-    await(
-        () ->
-            layout().nodes().stream().filter(Layout.Host::isUp).count() == NODES
-                ? null
-                : "all nodes");
+    await(() ->
+        layout().nodes().stream().filter(Layout.Host::isUp).count() == NODES ? null : "all nodes");
     createGroups();
     await(() -> Evenness.flaw(layout()));
     awaitSilence();
@@ -81,11 +78,10 @@ class ManagedScaleTest {
     long began = scheduler.now();
     List<Host> zone = script.hosts.stream().filter(host -> host.id() % ZONES == 2).toList();
     zone.forEach(Host::cutPower);
-    await(
-        () ->
-            layout().nodes().size() == NODES - zone.size()
-                ? Evenness.flaw(layout())
-                : "the removal of the lost nodes");
+    await(() ->
+        layout().nodes().size() == NODES - zone.size()
+            ? Evenness.flaw(layout())
+            : "the removal of the lost nodes");
     long lost =
         before.groups().stream()
             .map(Evenness::members)
@@ -97,11 +93,10 @@ class ManagedScaleTest {
         (scheduler.now() - began) / 1e9, lost, moved(before, layout()));
 
     assertEquals(GROUPS + 1, layout().groups().size());
-    await(
-        () ->
-            openReplicas() == 3L * GROUPS
-                ? null
-                : "three open replicas of each group, not " + openReplicas());
+    await(() ->
+        openReplicas() == 3L * GROUPS
+            ? null
+            : "three open replicas of each group, not " + openReplicas());
     awaitSilence();
     int running = NODES - zone.size();
     report(
@@ -141,16 +136,15 @@ class ManagedScaleTest {
             new CheckpointForger(conditions, draws.of("forged names"), figures));
     List<Host> hosts =
         IntStream.rangeClosed(1, NODES)
-            .mapToObj(
-                id ->
-                    new Host(
-                        id,
-                        swarm,
-                        fabric,
-                        judge,
-                        draws,
-                        ManagedScaleTest::options,
-                        process -> Probe.NONE))
+            .mapToObj(id ->
+                new Host(
+                    id,
+                    swarm,
+                    fabric,
+                    judge,
+                    draws,
+                    ManagedScaleTest::options,
+                    process -> Probe.NONE))
             .toList();
     report(
         "%d nodes, %d groups; messages take %d µs, and syncs up to %d µs",
@@ -182,11 +176,10 @@ class ManagedScaleTest {
   }
 
   private void await(Supplier<String> goal) {
-    script.await(
-        () -> {
-          script.pass(Scheduler.SECONDS / 4); // Large layouts take long to judge.
-          return goal.get();
-        });
+    script.await(() -> {
+      script.pass(Scheduler.SECONDS / 4); // Large layouts take long to judge.
+      return goal.get();
+    });
     assertNull(script.fabric.judge().failure());
   }
 
@@ -209,11 +202,10 @@ class ManagedScaleTest {
   private void awaitSilence() {
     IdleGroups idle = script.fabric.idleGroups();
     idle.watch((node, group) -> true);
-    await(
-        () ->
-            idle.silentNanos() > 2 * Scheduler.SECONDS
-                ? null
-                : "silence, after " + idle.lastActivity());
+    await(() ->
+        idle.silentNanos() > 2 * Scheduler.SECONDS
+            ? null
+            : "silence, after " + idle.lastActivity());
     idle.watch((node, group) -> false);
   }
 

@@ -29,10 +29,9 @@ class MutantSourcesTest {
   void eachVariantCompiles(@TempDir Path directory) throws IOException {
     assertAll(
         Mutants.all().stream()
-            .map(
-                mutant ->
-                    () ->
-                        assertDoesNotThrow(
-                            () -> MutantLoader.of(mutant, directory).close(), mutant.name())));
+            .map(mutant ->
+                () ->
+                    assertDoesNotThrow(
+                        () -> MutantLoader.of(mutant, directory).close(), mutant.name())));
   }
 }

@@ -97,20 +97,17 @@ final class AdminClient implements Transport {
     Row row = new Row();
     json.getAsJsonObject()
         .asMap()
-        .forEach(
-            (name, value) -> {
-              if (!(value instanceof JsonPrimitive single)) {
-                row.with(
-                    name,
-                    value.getAsJsonArray().asList().stream()
-                        .map(JsonElement::getAsString)
-                        .toList());
-              } else if (single.isBoolean()) {
-                row.with(name, single.getAsBoolean());
-              } else {
-                row.with(name, single.isNumber() ? single.getAsNumber() : single.getAsString());
-              }
-            });
+        .forEach((name, value) -> {
+          if (!(value instanceof JsonPrimitive single)) {
+            row.with(
+                name,
+                value.getAsJsonArray().asList().stream().map(JsonElement::getAsString).toList());
+          } else if (single.isBoolean()) {
+            row.with(name, single.getAsBoolean());
+          } else {
+            row.with(name, single.isNumber() ? single.getAsNumber() : single.getAsString());
+          }
+        });
     return row;
   }
 
@@ -172,9 +169,8 @@ final class AdminClient implements Transport {
     String target =
         path
             + query.entrySet().stream()
-                .map(
-                    each ->
-                        each.getKey() + "=" + URLEncoder.encode(each.getValue().toString(), UTF_8))
+                .map(each ->
+                    each.getKey() + "=" + URLEncoder.encode(each.getValue().toString(), UTF_8))
                 .collect(Collectors.joining("&", query.isEmpty() ? "" : "?", ""));
     List<String> failures = new ArrayList<>();
     for (URI address : addresses) {

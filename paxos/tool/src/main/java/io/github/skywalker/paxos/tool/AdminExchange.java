@@ -74,11 +74,10 @@ final class AdminExchange {
 
   private HttpResponse.BodySubscriber<Void> collect(HttpResponse.ResponseInfo headers) {
     arrivals.incrementAndGet();
-    return HttpResponse.BodySubscribers.ofByteArrayConsumer(
-        part -> {
-          part.ifPresent(body::writeBytes);
-          arrivals.incrementAndGet();
-        });
+    return HttpResponse.BodySubscribers.ofByteArrayConsumer(part -> {
+      part.ifPresent(body::writeBytes);
+      arrivals.incrementAndGet();
+    });
   }
 
   private HttpResponse<Void> await(CompletableFuture<HttpResponse<Void>> answer, Duration limit)

@@ -78,10 +78,9 @@ final class DrainWait {
     Stream<String> warnings =
         call("status", asked).results().stream()
             .filter(row -> !row.is("node", id))
-            .flatMap(
-                row ->
-                    row.all("warning").stream()
-                        .map(warning -> "node " + row.text("address") + " warns: " + warning));
+            .flatMap(row ->
+                row.all("warning").stream()
+                    .map(warning -> "node " + row.text("address") + " warns: " + warning));
     for (String reason : Stream.concat(notes.stream(), warnings).toList()) {
       if (explained.add(reason)) {
         progress.println("  " + reason);

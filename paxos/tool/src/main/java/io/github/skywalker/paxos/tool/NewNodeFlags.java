@@ -108,10 +108,9 @@ public final class NewNodeFlags {
     Member self =
         Membership.founding(founding())
             .find(id)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "--id " + id + " is not one of --members " + members()));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "--id " + id + " is not one of --members " + members()));
     out.println("The new cluster is managed, as the former one was.");
     layout.create(restore.onProgress(new ProgressLines(out)::show), Address.of(self), data, out);
   }

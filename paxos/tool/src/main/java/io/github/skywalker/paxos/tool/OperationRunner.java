@@ -234,15 +234,14 @@ public final class OperationRunner {
   void preview(Request request) {
     request
         .preview()
-        .ifPresent(
-            first -> {
-              try {
-                err.print(first.show(transport.call(first)));
-              } catch (IOException unavailable) { // The operation may be done already.
-                err.println(Request.reason(unavailable));
-              }
-              err.flush();
-            });
+        .ifPresent(first -> {
+          try {
+            err.print(first.show(transport.call(first)));
+          } catch (IOException unavailable) { // The operation may be done already.
+            err.println(Request.reason(unavailable));
+          }
+          err.flush();
+        });
   }
 
   /** Repeats an operation as long as a node that joins is catching up, or replicas are moving. */

@@ -42,11 +42,10 @@ final class OutOfMemoryExit {
   static void install() {
     var unused = new OutOfMemoryExit();
     org.slf4j.Logger log = LoggerFactory.getLogger(OutOfMemoryExit.class);
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> {
-          OutOfMemoryWatch.check(failure);
-          log.error("The thread {} has ended with an exception", thread.getName(), failure);
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+      OutOfMemoryWatch.check(failure);
+      log.error("The thread {} has ended with an exception", thread.getName(), failure);
+    });
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
       TurboFilter filter = new LoggedErrors();
       filter.start();

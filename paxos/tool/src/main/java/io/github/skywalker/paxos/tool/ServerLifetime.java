@@ -200,11 +200,10 @@ public final class ServerLifetime {
             + failure.replaceFirst("\\.$", "")
             + ". Remove the cause, and start the server again.";
     CompletableFuture.delayedExecutor(CLOSE_SECONDS, TimeUnit.SECONDS, Runnable::run)
-        .execute(
-            () -> {
-              System.err.println(line);
-              Runtime.getRuntime().halt(NODE_FAILED);
-            });
+        .execute(() -> {
+          System.err.println(line);
+          Runtime.getRuntime().halt(NODE_FAILED);
+        });
     close(server);
     System.err.println(line);
     return NODE_FAILED;

@@ -289,12 +289,11 @@ final class WitnessCommand implements Callable<Integer> {
     return namedNodes().stream()
         .filter(each -> Integer.valueOf(each.nodeId()).equals(id))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "--members has no node "
-                        + id
-                        + ". A witness that joins later needs --follow and --address instead"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "--members has no node "
+                    + id
+                    + ". A witness that joins later needs --follow and --address instead"));
   }
 
   private Address ownAddress() {

@@ -103,12 +103,11 @@ class FeedCommandsTest {
                     "--admin=" + addresses, "--admin-token-file=" + directory.resolve("token")))
             .toArray(String[]::new);
     return new Run(
-        threads.submit(
-            () ->
-                Main.program(null)
-                    .setOut(new PrintWriter(out))
-                    .setErr(new PrintWriter(err))
-                    .execute(words)),
+        threads.submit(() ->
+            Main.program(null)
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute(words)),
         out,
         err);
   }

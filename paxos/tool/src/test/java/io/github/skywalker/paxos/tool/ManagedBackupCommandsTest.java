@@ -174,12 +174,11 @@ class ManagedBackupCommandsTest {
         cluster.stop(members.get(2));
         cluster.start(members.get(0));
         Await.seconds(45)
-            .untilAsserted(
-                () ->
-                    expect(
-                        1,
-                        "recover-group r" + access,
-                        Integer.toString(cluster.id(members.get(0))) + "  "));
+            .untilAsserted(() ->
+                expect(
+                    1,
+                    "recover-group r" + access,
+                    Integer.toString(cluster.id(members.get(0))) + "  "));
         expect(0, "recover-group r --accept-data-loss" + access, "have lost these messages");
         CorrespondentMachine.exchange(node, "r", "p", "new");
         assertEquals(List.of("lost", "new"), CorrespondentMachine.texts(node, "p", "got"));

@@ -178,12 +178,10 @@ class ManagedCommandsTest {
     expect(0, "prefer-zone other", "prefers no zone");
     expect(0, "set-replicas other 3", "is set to 3");
     Await.slowly(30, "three masters and nine replicas")
-        .untilAsserted(
-            () -> {
-              assertEquals(List.of("3", "3", "3"), column("placement", "voting"));
-              assertEquals(
-                  3, column("zones", "masters").stream().mapToInt(Integer::parseInt).sum());
-            });
+        .untilAsserted(() -> {
+          assertEquals(List.of("3", "3", "3"), column("placement", "voting"));
+          assertEquals(3, column("zones", "masters").stream().mapToInt(Integer::parseInt).sum());
+        });
     assertEquals(List.of("3", "3", "3"), column("zones", "replicas"));
     expect(0, "moves", "No move is in progress.");
 
@@ -334,10 +332,8 @@ class ManagedCommandsTest {
     }
     Layout.Group far =
         cluster.awaitSettled(0, layout -> true).groups().stream()
-            .filter(
-                group ->
-                    group.replicas().stream()
-                        .noneMatch(replica -> replica.nodeId() == cluster.id(0)))
+            .filter(group ->
+                group.replicas().stream().noneMatch(replica -> replica.nodeId() == cluster.id(0)))
             .findFirst()
             .orElseThrow();
     List<Integer> members = far.replicas().stream().map(Layout.Replica::nodeId).toList();

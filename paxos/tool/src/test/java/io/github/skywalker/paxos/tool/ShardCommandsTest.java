@@ -242,10 +242,9 @@ class ShardCommandsTest {
     cluster.awaitSettled(0, layout -> true);
     cluster.stop(2);
     Await.slowly(60, "an outage")
-        .until(
-            () ->
-                cluster.catalog(0).outages().join().stream()
-                    .anyMatch(each -> own.contains(each.name())));
+        .until(() ->
+            cluster.catalog(0).outages().join().stream()
+                .anyMatch(each -> own.contains(each.name())));
 
     expect(1, "recover-group orders --accept-data-loss", "Nothing was changed");
   }

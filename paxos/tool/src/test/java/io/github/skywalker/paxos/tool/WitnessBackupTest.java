@@ -276,9 +276,8 @@ class WitnessBackupTest {
     ProposeResult result = cluster.node(0).propose(group, value.getBytes(UTF_8)).join();
     assertEquals(Status.OK, result.status(), result::detail);
     Await.seconds(60)
-        .until(
-            () ->
-                LocalReplica.of(cluster.node(0), group).report().chosenUpTo() >= result.instance());
+        .until(() ->
+            LocalReplica.of(cluster.node(0), group).report().chosenUpTo() >= result.instance());
     return group;
   }
 

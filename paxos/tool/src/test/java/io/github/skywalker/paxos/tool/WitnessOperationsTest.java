@@ -79,12 +79,10 @@ class WitnessOperationsTest {
     cluster.write(1, "a");
     await(0, "status" + access, " 2 0 witness");
     Await.slowly(60, "no warnings")
-        .untilAsserted(
-            () ->
-                assertEquals(
-                    List.of(
-                        "node ready role problem", "1 true full", "2 true full", "3 true witness"),
-                    expect(0, "health" + access, "").lines().map(String::strip).toList()));
+        .untilAsserted(() ->
+            assertEquals(
+                List.of("node ready role problem", "1 true full", "2 true full", "3 true witness"),
+                expect(0, "health" + access, "").lines().map(String::strip).toList()));
     await(0, "report" + access, "0 3 witness");
     await(0, "members" + access, "witnesses");
     assertTrue(get(port, "/metrics").contains("skywalker_"));

@@ -119,13 +119,12 @@ public final class Generator {
    */
   private void retry(Lane lane) {
     mustRest.set(true);
-    retries.execute(
-        () -> {
-          if (mustRest.getAndSet(false)) {
-            LockSupport.parkNanos(REST_NANOS);
-          }
-          lane.go();
-        });
+    retries.execute(() -> {
+      if (mustRest.getAndSet(false)) {
+        LockSupport.parkNanos(REST_NANOS);
+      }
+      lane.go();
+    });
   }
 
   private void pace() {

@@ -53,15 +53,14 @@ public record Load(
     }
     long all = lanes.stream().mapToLong(List::size).sum();
     return lanes.stream()
-        .map(
-            mine ->
-                new Load(
-                    work.groups(),
-                    mine,
-                    work.valueBytes(),
-                    work.reads(),
-                    work.consistency(),
-                    mine.isEmpty() ? 0 : (work.rate() * mine.size() + all - 1) / all))
+        .map(mine ->
+            new Load(
+                work.groups(),
+                mine,
+                work.valueBytes(),
+                work.reads(),
+                work.consistency(),
+                mine.isEmpty() ? 0 : (work.rate() * mine.size() + all - 1) / all))
         .toList();
   }
 

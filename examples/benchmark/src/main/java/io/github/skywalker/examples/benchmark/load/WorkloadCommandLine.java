@@ -45,10 +45,9 @@ public final class WorkloadCommandLine {
         Stream.of(words)
             .filter(word -> word.toString().equals(text))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new TypeConversionException(
-                        "expected one of " + Arrays.toString(words) + "; got " + text));
+            .orElseThrow(() ->
+                new TypeConversionException(
+                    "expected one of " + Arrays.toString(words) + "; got " + text));
   }
 
   /**

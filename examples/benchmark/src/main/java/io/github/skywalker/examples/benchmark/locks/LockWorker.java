@@ -122,13 +122,12 @@ public final class LockWorker {
             isHeld.set(false);
           };
       threads.add(
-          inThread(
-              () -> {
-                while (!isOver.get()) {
-                  contender.underLock(turn);
-                }
-                return true;
-              }));
+          inThread(() -> {
+            while (!isOver.get()) {
+              contender.underLock(turn);
+            }
+            return true;
+          }));
     }
     Waiting.sleep(time);
     double rate = handOvers.get() * 1e9 / (System.nanoTime() - begun);
@@ -151,11 +150,10 @@ public final class LockWorker {
             election));
     try (ChildProcess leader = ChildProcess.start(command)) {
       FutureTask<Long> successor =
-          inThread(
-              () -> {
-                contenders.get(0).lead(election);
-                return System.nanoTime();
-              });
+          inThread(() -> {
+            contenders.get(0).lead(election);
+            return System.nanoTime();
+          });
       // The kill comes at any moment between two renewals.
       long half = lease.toMillis() / 2;
       Waiting.sleep(

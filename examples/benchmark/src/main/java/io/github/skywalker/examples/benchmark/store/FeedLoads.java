@@ -125,12 +125,10 @@ record FeedLoads(WatchedStore store, DataSet data, int window) {
             () ->
                 groups
                     .relay(data.randomPut())
-                    .thenCompose(
-                        isSent ->
-                            isSent
-                                ? CompletableFuture.completedFuture(0L)
-                                : CompletableFuture.supplyAsync(
-                                    refused::incrementAndGet, AFTER_REST)));
+                    .thenCompose(isSent ->
+                        isSent
+                            ? CompletableFuture.completedFuture(0L)
+                            : CompletableFuture.supplyAsync(refused::incrementAndGet, AFTER_REST)));
     long sent = proposed - refused.get();
     // The comparison ends a worker that does not answer.
     while (groups.relayed() - before != sent) {

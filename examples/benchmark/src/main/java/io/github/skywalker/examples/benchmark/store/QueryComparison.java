@@ -74,15 +74,14 @@ public final class QueryComparison {
             groups
                 .get()
                 .query(value)
-                .whenComplete(
-                    (answer, failure) -> {
-                      if (!Arrays.equals(answer, value)) {
-                        failed.set(
-                            "A query has "
-                                + (failure == null ? "a wrong answer" : "failed: " + failure));
-                      }
-                      window.release();
-                    });
+                .whenComplete((answer, failure) -> {
+                  if (!Arrays.equals(answer, value)) {
+                    failed.set(
+                        "A query has "
+                            + (failure == null ? "a wrong answer" : "failed: " + failure));
+                  }
+                  window.release();
+                });
       } else {
         groups
             .get()

@@ -88,12 +88,11 @@ public final class RemoteFeedStore extends RemoteStore implements WatchedStore {
       var unused =
           subscription
               .ended()
-              .whenComplete(
-                  (done, failure) -> {
-                    if (failure != null) {
-                      onFailure.accept(failure);
-                    }
-                  });
+              .whenComplete((done, failure) -> {
+                if (failure != null) {
+                  onFailure.accept(failure);
+                }
+              });
       return subscription.started();
     }
 

@@ -96,9 +96,8 @@ public final class ShardNode {
               .maxClients(1);
       types
           .apply(engine, directory)
-          .forEach(
-              (name, type) ->
-                  managed.groupType(name, type).clientsMayCreate(name, Catalog.MAX_GROUPS));
+          .forEach((name, type) ->
+              managed.groupType(name, type).clientsMayCreate(name, Catalog.MAX_GROUPS));
       try (Node node =
           PaxosNode.start(
               NodeOptions.builder().managed(managed.build()).dataDirectory(directory).build())) {

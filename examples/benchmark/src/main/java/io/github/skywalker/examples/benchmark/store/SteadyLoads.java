@@ -91,14 +91,13 @@ record SteadyLoads(Store store, DataSet data, List<Closeable> servers) {
       var unused =
           store
               .put(List.of(data.randomPut()))
-              .whenComplete(
-                  (result, failure) -> {
-                    waits[slot] = System.nanoTime() - due;
-                    failures.addAndGet(failure == null ? 0 : 1);
-                    if (open.decrementAndGet() == 0) {
-                      answered.complete(true);
-                    }
-                  });
+              .whenComplete((result, failure) -> {
+                waits[slot] = System.nanoTime() - due;
+                failures.addAndGet(failure == null ? 0 : 1);
+                if (open.decrementAndGet() == 0) {
+                  answered.complete(true);
+                }
+              });
     }
     var unused = Waiting.result("The puts", answered);
     return SteadyPhase.of(waits, rate, failures.get());

@@ -45,14 +45,13 @@ final class StoreNode implements Closeable {
             .join(founders.toArray(String[]::new))
             .maxClients(1 + FeedComparison.MAX_CONNECTIONS)
             .clientsMaySubscribe(true);
-    machines.forEach(
-        (name, machine) ->
-            managed.groupType(
-                name,
-                new RocksGroupType(
-                    engine,
-                    directory.resolve("databases").resolve(name),
-                    (group, database) -> group.machine(machine.apply(database)))));
+    machines.forEach((name, machine) ->
+        managed.groupType(
+            name,
+            new RocksGroupType(
+                engine,
+                directory.resolve("databases").resolve(name),
+                (group, database) -> group.machine(machine.apply(database)))));
     try {
       node =
           PaxosNode.start(

@@ -184,11 +184,10 @@ public final class LocalNode extends LoadedEndpoint {
     var unused =
         LocalReplica.of(node, ids[group])
             .readBarrier(consistency)
-            .whenComplete(
-                (instance, failed) -> {
-                  digest(ids[group]); // Reads the state, as an application would.
-                  done.done(failed == null ? Fate.DONE : Fate.NEVER);
-                });
+            .whenComplete((instance, failed) -> {
+              digest(ids[group]); // Reads the state, as an application would.
+              done.done(failed == null ? Fate.DONE : Fate.NEVER);
+            });
   }
 
   @Override

@@ -177,10 +177,9 @@ public final class ManagedNodes implements AutoCloseable {
   /** Returns the number of groups of which a node is a member, without the catalog. */
   public static long replicasOn(Layout layout, int nodeId) {
     return layout.groups().stream()
-        .filter(
-            group ->
-                group.id() != Catalog.GROUP
-                    && group.replicas().stream().anyMatch(replica -> replica.nodeId() == nodeId))
+        .filter(group ->
+            group.id() != Catalog.GROUP
+                && group.replicas().stream().anyMatch(replica -> replica.nodeId() == nodeId))
         .count();
   }
 
@@ -239,9 +238,8 @@ public final class ManagedNodes implements AutoCloseable {
   @Override
   public void close() {
     nodes.stream()
-        .map(
-            node ->
-                CompletableFuture.runAsync(node::close, task -> new Thread(task, "close").start()))
+        .map(node ->
+            CompletableFuture.runAsync(node::close, task -> new Thread(task, "close").start()))
         .toList()
         .forEach(CompletableFuture::join);
   }

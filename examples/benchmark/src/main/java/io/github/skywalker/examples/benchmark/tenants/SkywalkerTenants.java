@@ -80,19 +80,18 @@ public final class SkywalkerTenants implements TenantSystem {
       public CompletableFuture<Boolean> create(int group) {
         return handle(group)
             .create(TYPE, addresses.size())
-            .handle(
-                (id, failure) -> {
-                  if (failure != null) {
-                    ControlResult refusal = ControlResult.ofFailure(failure);
-                    err.printf(
-                        Locale.ROOT,
-                        "The creation of group %d has failed with %s: %s%n",
-                        group,
-                        refusal.status(),
-                        refusal.detail());
-                  }
-                  return failure == null;
-                });
+            .handle((id, failure) -> {
+              if (failure != null) {
+                ControlResult refusal = ControlResult.ofFailure(failure);
+                err.printf(
+                    Locale.ROOT,
+                    "The creation of group %d has failed with %s: %s%n",
+                    group,
+                    refusal.status(),
+                    refusal.detail());
+              }
+              return failure == null;
+            });
       }
 
       @Override

@@ -180,14 +180,13 @@ public final class TenantWorker {
       var unused =
           client
               .create(group)
-              .thenAccept(
-                  exists -> {
-                    if (exists) {
-                      client.propose(group, new byte[TenantLoad.VALUE_BYTES], done);
-                    } else {
-                      done.accept(false);
-                    }
-                  });
+              .thenAccept(exists -> {
+                if (exists) {
+                  client.propose(group, new byte[TenantLoad.VALUE_BYTES], done);
+                } else {
+                  done.accept(false);
+                }
+              });
       if (i > 0 && i % 10_000 == 0) {
         System.err.printf(Locale.ROOT, "%,d groups after %.0f s%n", i, secondsSince(began));
       }

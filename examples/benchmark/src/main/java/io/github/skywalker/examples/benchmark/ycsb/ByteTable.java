@@ -162,12 +162,11 @@ final class ByteTable {
       return shards
           .of(key)
           .call(command, ProposeOptions.DEFAULT)
-          .thenAccept(
-              result -> {
-                if (result.outputBytes().length > 0) {
-                  throw new RefusedException("The row is missing");
-                }
-              });
+          .thenAccept(result -> {
+            if (result.outputBytes().length > 0) {
+              throw new RefusedException("The row is missing");
+            }
+          });
     }
 
     @Override

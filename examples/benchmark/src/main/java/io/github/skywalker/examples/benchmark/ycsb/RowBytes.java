@@ -17,11 +17,10 @@ public final class RowBytes {
 
   public static byte[] encode(Map<String, byte[]> fields) {
     List<byte[]> parts = new ArrayList<>(2 * fields.size());
-    fields.forEach(
-        (name, value) -> {
-          parts.add(name.getBytes(UTF_8));
-          parts.add(value);
-        });
+    fields.forEach((name, value) -> {
+      parts.add(name.getBytes(UTF_8));
+      parts.add(value);
+    });
     return join(parts.toArray(byte[][]::new));
   }
 

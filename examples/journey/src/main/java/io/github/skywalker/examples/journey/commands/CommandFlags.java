@@ -44,13 +44,12 @@ final class CommandFlags {
    */
   static List<String> with(String command, List<String> flags, String added) {
     return ORDER.stream()
-        .filter(
-            flag ->
-                switch (flag) {
-                  case "denyoom" -> GROWING.contains(command);
-                  case "fast" -> FAST.contains(command);
-                  default -> flag.equals(added) || flags.contains(flag);
-                })
+        .filter(flag ->
+            switch (flag) {
+              case "denyoom" -> GROWING.contains(command);
+              case "fast" -> FAST.contains(command);
+              default -> flag.equals(added) || flags.contains(flag);
+            })
         .toList();
   }
 

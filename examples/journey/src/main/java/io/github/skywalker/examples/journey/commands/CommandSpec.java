@@ -110,13 +110,12 @@ public final class CommandSpec {
 
   /** Declares that the word at {@code index} is a count, and that this many keys follow it. */
   CommandSpec countedKeys(int index) {
-    return moreKeys(
-        words -> {
-          Long count = Numbers.tryInteger(words[index]);
-          boolean isValid = count != null && count >= 0 && count < words.length - index;
-          return Arrays.asList(words)
-              .subList(index + 1, index + 1 + (isValid ? requireNonNull(count).intValue() : 0));
-        });
+    return moreKeys(words -> {
+      Long count = Numbers.tryInteger(words[index]);
+      boolean isValid = count != null && count >= 0 && count < words.length - index;
+      return Arrays.asList(words)
+          .subList(index + 1, index + 1 + (isValid ? requireNonNull(count).intValue() : 0));
+    });
   }
 
   CommandSpec blocking(int timeoutAt) {

@@ -37,11 +37,10 @@ final class DumpCommands {
       return;
     }
     PayloadWriter payload =
-        new PayloadWriter(
-            bytes -> {
-              call.keys.countWork(1);
-              call.out.checkLimit(bytes);
-            });
+        new PayloadWriter(bytes -> {
+          call.keys.countWork(1);
+          call.out.checkLimit(bytes);
+        });
     payload.begin(type);
     switch (type) {
       case STRING -> dumpString(call, requireNonNull(call.keys.string(call.key())), payload);

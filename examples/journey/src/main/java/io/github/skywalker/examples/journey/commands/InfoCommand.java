@@ -35,13 +35,12 @@ final class InfoCommand {
     boolean isAll = wanted.isEmpty() || !Collections.disjoint(wanted, ALL_SECTIONS);
     StringBuilder text = new StringBuilder();
     sections(call)
-        .forEach(
-            (name, lines) -> {
-              if (isAll || wanted.contains(name.toLowerCase(Locale.ROOT))) {
-                text.append(text.isEmpty() ? "" : "\r\n").append("# ").append(name).append("\r\n");
-                lines.forEach(line -> text.append(line).append("\r\n"));
-              }
-            });
+        .forEach((name, lines) -> {
+          if (isAll || wanted.contains(name.toLowerCase(Locale.ROOT))) {
+            text.append(text.isEmpty() ? "" : "\r\n").append("# ").append(name).append("\r\n");
+            lines.forEach(line -> text.append(line).append("\r\n"));
+          }
+        });
     call.keys.countWork(100);
     call.out.text(text.toString());
   }

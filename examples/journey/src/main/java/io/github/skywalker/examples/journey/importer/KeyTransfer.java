@@ -87,12 +87,11 @@ final class KeyTransfer {
   /** Reads the value. Returns null if it is large. */
   private byte @Nullable [] smallPayload(RdbFile file) throws IOException {
     PayloadWriter payload =
-        new PayloadWriter(
-            bytes -> {
-              if (bytes > SMALL_BYTES) {
-                throw new TooLarge();
-              }
-            });
+        new PayloadWriter(bytes -> {
+          if (bytes > SMALL_BYTES) {
+            throw new TooLarge();
+          }
+        });
     try {
       file.read(key, payload);
     } catch (TooLarge large) {

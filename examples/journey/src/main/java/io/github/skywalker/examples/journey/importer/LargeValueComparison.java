@@ -198,9 +198,8 @@ final class LargeValueComparison implements ValueSink {
   private static boolean has(Answer info, String name, Object value) {
     List<Answer> items = Words.items(info);
     return IntStream.range(0, items.size() / 2)
-        .anyMatch(
-            i ->
-                Words.text(items.get(2 * i)).equals(name)
-                    && Words.match(items.get(2 * i + 1), Words.of(value)));
+        .anyMatch(i ->
+            Words.text(items.get(2 * i)).equals(name)
+                && Words.match(items.get(2 * i + 1), Words.of(value)));
   }
 }

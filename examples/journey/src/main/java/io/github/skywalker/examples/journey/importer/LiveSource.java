@@ -109,19 +109,18 @@ public final class LiveSource implements Closeable {
 
   /** Prints a warning for each server that has counted changes since its snapshot. */
   public void reportChanges() {
-    saved.forEach(
-        (address, earlier) -> {
-          try {
-            if (use(address, Changes::of).isAfter(earlier)) {
-              progress.say(
-                  "Warning: "
-                      + Addresses.show(address)
-                      + " has changed since its snapshot. These changes are not imported.");
-            }
-          } catch (IOException unreachable) {
-            progress.say("Warning: later changes are unknown. " + unreachable.getMessage());
-          }
-        });
+    saved.forEach((address, earlier) -> {
+      try {
+        if (use(address, Changes::of).isAfter(earlier)) {
+          progress.say(
+              "Warning: "
+                  + Addresses.show(address)
+                  + " has changed since its snapshot. These changes are not imported.");
+        }
+      } catch (IOException unreachable) {
+        progress.say("Warning: later changes are unknown. " + unreachable.getMessage());
+      }
+    });
   }
 
   private <T> T use(InetSocketAddress address, Use<T> use) throws IOException {

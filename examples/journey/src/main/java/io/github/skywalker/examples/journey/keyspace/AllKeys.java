@@ -162,12 +162,11 @@ public final class AllKeys {
   /** Removes the keys of all databases. */
   public void clearAllDatabases() {
     keys.countWork(100L * SEEK_STEPS);
-    keys.cache.clear(
-        entry -> {
-          if (entry.type != ValueType.NONE) {
-            keys.removals.add(keys.databases.space(entry.space), entry);
-          }
-        });
+    keys.cache.clear(entry -> {
+      if (entry.type != ValueType.NONE) {
+        keys.removals.add(keys.databases.space(entry.space), entry);
+      }
+    });
     for (int number = 0; number < Keyspace.DATABASES; number++) {
       // A space without keys can still have the records of removed ones. A managed group may have
       // used and swapped its databases before it became a shard.

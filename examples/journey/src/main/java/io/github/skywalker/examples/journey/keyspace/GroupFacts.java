@@ -34,11 +34,10 @@ public record GroupFacts(Map<String, String> notes, Settings settings, Usage usa
 
   public void writeTo(ByteArrayDataOutput out) {
     out.writeInt(notes.size());
-    notes.forEach(
-        (name, value) -> {
-          out.writeUTF(name);
-          out.writeUTF(value);
-        });
+    notes.forEach((name, value) -> {
+      out.writeUTF(name);
+      out.writeUTF(value);
+    });
     settings.writeTo(out);
     out.writeLong(usage.usedBytes());
     out.writeBoolean(usage.needsEviction());

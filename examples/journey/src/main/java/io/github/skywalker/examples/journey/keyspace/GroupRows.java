@@ -55,13 +55,10 @@ final class GroupRows {
 
   /** Counts the rows before a number and an ID. */
   int rankOf(long owner, StreamId id) {
-    return rows.countWhile(
-        (data, offset) -> {
-          long other = Bytes.getLong(data, offset);
-          return other == owner
-              ? id.isAfter(StreamId.at(data, offset + Long.BYTES))
-              : other < owner;
-        });
+    return rows.countWhile((data, offset) -> {
+      long other = Bytes.getLong(data, offset);
+      return other == owner ? id.isAfter(StreamId.at(data, offset + Long.BYTES)) : other < owner;
+    });
   }
 
   byte[] rowAt(int rank) {

@@ -291,16 +291,15 @@ public final class MemberTable extends Container {
       return position == null ? 0 : Longs.fromByteArray(position);
     }
     byte[] entry =
-        inserted.find(
-            (data, offset) ->
-                Bytes.getInt(data, offset + NAME_LENGTH) == length
-                    && Arrays.equals(
-                        data,
-                        offset + NAME,
-                        offset + NAME + shortName.length,
-                        shortName,
-                        0,
-                        shortName.length));
+        inserted.find((data, offset) ->
+            Bytes.getInt(data, offset + NAME_LENGTH) == length
+                && Arrays.equals(
+                    data,
+                    offset + NAME,
+                    offset + NAME + shortName.length,
+                    shortName,
+                    0,
+                    shortName.length));
     return entry == null ? 0 : Bytes.getLong(entry, 0);
   }
 

@@ -42,12 +42,11 @@ public final class PortableRecords {
           .forEach(row -> action.accept(new Row(space.stored(row.key()), row.value())));
     }
     new PortableRecords(records, parts, state.slots)
-        .forEach(
-            row -> {
-              if (!Migration.isReleased(row.key(), state, group, groups)) {
-                action.accept(row);
-              }
-            });
+        .forEach(row -> {
+          if (!Migration.isReleased(row.key(), state, group, groups)) {
+            action.accept(row);
+          }
+        });
   }
 
   private void forEach(Consumer<Row> action) {

@@ -56,10 +56,8 @@ final class PrefixedRecords implements Records {
   @Override
   public List<Row> page(byte[] from, byte[] to, int limit) {
     return all.page(stored(from), stored(to), limit).stream()
-        .map(
-            row ->
-                new Row(
-                    Arrays.copyOfRange(row.key(), prefix.length, row.key().length), row.value()))
+        .map(row ->
+            new Row(Arrays.copyOfRange(row.key(), prefix.length, row.key().length), row.value()))
         .toList();
   }
 }

@@ -58,11 +58,10 @@ final class Removals {
 
   void undo() {
     requireNonNull(saved)
-        .forEach(
-            (bucket, version) -> {
-              set(bucket, version);
-              dirty.set(bucket, version != 0); // An unused bucket has no record.
-            });
+        .forEach((bucket, version) -> {
+          set(bucket, version);
+          dirty.set(bucket, version != 0); // An unused bucket has no record.
+        });
     saved = null;
   }
 

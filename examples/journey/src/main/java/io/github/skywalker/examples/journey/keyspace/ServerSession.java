@@ -19,18 +19,17 @@ public record ServerSession(long token, long sequence, boolean isSuspected) {
   /** Returns the sessions in the notes of a group, by the node ids of their servers. */
   public static SortedMap<Integer, ServerSession> allIn(Map<String, String> notes) {
     SortedMap<Integer, ServerSession> sessions = new TreeMap<>();
-    notes.forEach(
-        (name, text) -> {
-          if (name.startsWith(PREFIX)) {
-            String[] fields = text.split(" ", 3);
-            sessions.put(
-                Integer.parseInt(name.substring(PREFIX.length())),
-                new ServerSession(
-                    Long.parseLong(fields[0]),
-                    Long.parseLong(fields[1]),
-                    Boolean.parseBoolean(fields[2])));
-          }
-        });
+    notes.forEach((name, text) -> {
+      if (name.startsWith(PREFIX)) {
+        String[] fields = text.split(" ", 3);
+        sessions.put(
+            Integer.parseInt(name.substring(PREFIX.length())),
+            new ServerSession(
+                Long.parseLong(fields[0]),
+                Long.parseLong(fields[1]),
+                Boolean.parseBoolean(fields[2])));
+      }
+    });
     return sessions;
   }
 

@@ -46,11 +46,10 @@ public final class Settings {
 
   void writeTo(ByteArrayDataOutput out) {
     out.writeInt(changed.size());
-    changed.forEach(
-        (setting, value) -> {
-          out.writeUTF(setting.name());
-          out.writeUTF(value);
-        });
+    changed.forEach((setting, value) -> {
+      out.writeUTF(setting.name());
+      out.writeUTF(value);
+    });
   }
 
   /**

@@ -331,11 +331,10 @@ public final class SlotChanges {
     if (next.outgoing != null && next.outgoing.phase() == SlotMove.Phase.RELEASED) {
       next.outgoing = null;
     }
-    next.incoming.replaceAll(
-        (source, move) ->
-            move.phase() == SlotMove.Phase.SEALED && move.first() == first && move.last() == last
-                ? move.in(SlotMove.Phase.ADOPTED)
-                : move);
+    next.incoming.replaceAll((source, move) ->
+        move.phase() == SlotMove.Phase.SEALED && move.first() == first && move.last() == last
+            ? move.in(SlotMove.Phase.ADOPTED)
+            : move);
   }
 
   /** Deletes some keys of an attempt that its source will not complete. */

@@ -218,12 +218,11 @@ public final class SlotExport implements Records.Observer {
     hasCaughtUp = room > 0;
     if (hasCaughtUp && present.phase() == SlotMove.Phase.FROZEN && slots.fence == frozenFence) {
       Set<Long> used = new HashSet<>(containers.values());
-      numbers.forEach(
-          (id, number) -> {
-            if (!used.contains(id)) {
-              to.deletedParts(Parts.start(number), Parts.start(number + 1));
-            }
-          });
+      numbers.forEach((id, number) -> {
+        if (!used.contains(id)) {
+          to.deletedParts(Parts.start(number), Parts.start(number + 1));
+        }
+      });
       to.seal(SlotChanges.sealOf(keys));
       isSealed = true;
     }

@@ -16,11 +16,8 @@ public final class ServerCertificate {
     return isServer(certificate)
         && TlsFiles.uris(certificate).stream()
             .map(URI::matcher)
-            .noneMatch(
-                uri ->
-                    uri.matches()
-                        && uri.group(2) == null
-                        && ClusterName.parse(uri.group(1)).isEmpty());
+            .noneMatch(uri ->
+                uri.matches() && uri.group(2) == null && ClusterName.parse(uri.group(1)).isEmpty());
   }
 
   /**

@@ -308,11 +308,10 @@ final class Dispatcher {
       case "wait" -> pipeline.runAlone(() -> awaitReplicas(call));
       case "cluster" -> pipeline.runAlone(() -> services.clusterCommands.answer(call, access));
       case "journey" ->
-          pipeline.runAlone(
-              () ->
-                  journeyCommands.answer(
-                      call.text(1).toUpperCase(Locale.ROOT),
-                      call.from(2).stream().map(Request::text).toList()));
+          pipeline.runAlone(() ->
+              journeyCommands.answer(
+                  call.text(1).toUpperCase(Locale.ROOT),
+                  call.from(2).stream().map(Request::text).toList()));
       case "subscribe", "psubscribe", "ssubscribe" ->
           pipeline.runAlone(() -> subscribe(name, call.from(1)));
       case "unsubscribe", "punsubscribe", "sunsubscribe" ->
@@ -451,15 +450,14 @@ final class Dispatcher {
     }
     // Subscribe even if a barrier has failed: a client that resubscribes after a failure does not
     // retry if it gets an error.
-    return passed.thenCompose(
-        error -> {
-          if (error.isEmpty()) {
-            services.hasReplayed = true;
-          }
-          return hasEnded
-              ? CompletableFuture.completedFuture(Reply.NONE)
-              : confirm(subscriber.subscribe(name, names));
-        });
+    return passed.thenCompose(error -> {
+      if (error.isEmpty()) {
+        services.hasReplayed = true;
+      }
+      return hasEnded
+          ? CompletableFuture.completedFuture(Reply.NONE)
+          : confirm(subscriber.subscribe(name, names));
+    });
   }
 
   /** Confirms a change of the subscriptions once the groups count it. */

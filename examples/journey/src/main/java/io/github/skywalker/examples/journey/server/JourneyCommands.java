@@ -143,11 +143,10 @@ final class JourneyCommands {
     }
     return new Request(operation, words, target)
         .runThrough(node)
-        .handle(
-            (report, failure) ->
-                failure == null
-                    ? Reply.lines(report.rows().stream().map(row -> line(operation, row)).toList())
-                    : Reply.error("ERR " + MachineExceptions.show(Request.reason(failure))));
+        .handle((report, failure) ->
+            failure == null
+                ? Reply.lines(report.rows().stream().map(row -> line(operation, row)).toList())
+                : Reply.error("ERR " + MachineExceptions.show(Request.reason(failure))));
   }
 
   private String line(Operation operation, Row row) {
@@ -174,11 +173,10 @@ final class JourneyCommands {
   }
 
   private static CompletableFuture<Reply> progress(CompletableFuture<String> answer) {
-    return answer.handle(
-        (progress, failure) ->
-            failure == null
-                ? Reply.bulk(progress.getBytes(UTF_8))
-                : Reply.error("ERR " + Throwables.getRootCause(failure).getMessage()));
+    return answer.handle((progress, failure) ->
+        failure == null
+            ? Reply.bulk(progress.getBytes(UTF_8))
+            : Reply.error("ERR " + Throwables.getRootCause(failure).getMessage()));
   }
 
   private String self() {

@@ -330,12 +330,11 @@ final class Pipeline {
     onProgress.run();
     access
         .loop()
-        .execute(
-            () -> {
-              if (takeGrantedTurn()) {
-                largeWrites.end();
-              }
-            });
+        .execute(() -> {
+          if (takeGrantedTurn()) {
+            largeWrites.end();
+          }
+        });
   }
 
   private boolean takeGrantedTurn() {

@@ -41,16 +41,14 @@ final class ScriptFinder {
     if (searched != null && call.words() == searched.words()) {
       return found;
     }
-    pipeline.runAlone(
-        () ->
-            search(call.keyword(1), home, 0)
-                .thenApply(
-                    script -> {
-                      byte[] name = spec.name().replace("sha", "").getBytes(UTF_8);
-                      searched = call;
-                      found = script.map(text -> call.with(0, name).with(1, text)).orElse(call);
-                      return Reply.NONE;
-                    }));
+    pipeline.runAlone(() ->
+        search(call.keyword(1), home, 0)
+            .thenApply(script -> {
+              byte[] name = spec.name().replace("sha", "").getBytes(UTF_8);
+              searched = call;
+              found = script.map(text -> call.with(0, name).with(1, text)).orElse(call);
+              return Reply.NONE;
+            }));
     return null;
   }
 

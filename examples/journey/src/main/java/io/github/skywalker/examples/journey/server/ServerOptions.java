@@ -108,10 +108,9 @@ public record ServerOptions(
     Member self =
         Membership.founding(parsed)
             .find(id)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "--id " + id + " is not one of --members " + String.join(",", members)));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "--id " + id + " is not one of --members " + String.join(",", members)));
     int port = port(self, clientPort);
     return new ServerOptions(
         self,

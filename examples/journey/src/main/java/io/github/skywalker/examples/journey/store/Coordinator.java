@@ -61,12 +61,11 @@ final class Coordinator {
     List<CompletableFuture<Keyspace.Summary>> results = new ArrayList<>();
     export
         .byGroup()
-        .forEach(
-            (group, rows) -> {
-              Proposal proposal = new Proposal();
-              rows.forEach(row -> proposal.step(Maintenance.RECEIVE, row.key(), row.value()));
-              results.add(proposer.propose(group, proposal.encode()));
-            });
+        .forEach((group, rows) -> {
+          Proposal proposal = new Proposal();
+          rows.forEach(row -> proposal.step(Maintenance.RECEIVE, row.key(), row.value()));
+          results.add(proposer.propose(group, proposal.encode()));
+        });
     await(results);
   }
 

@@ -162,28 +162,27 @@ public final class Database implements StateMachine, AutoCloseable {
               + " is at instance "
               + executedUpTo);
     }
-    change(
-        () -> {
-          interpreter.beginInstance();
-          if (executions.get(0).version() >= ManagedReplica.FEED_VERSION
-              && !notes().containsKey(ReplicaStatus.FEED_NOTE)) {
-            keys.note(ReplicaStatus.FEED_NOTE, "");
-          }
-          if (executions.get(0).isDiskFull()) {
-            disk().freeDeletedSpace();
-          }
-          for (int i = 0; i < outputs.length; i++) {
-            outputs[i] = interpret(executions.get(i));
-          }
-          executedUpTo = instance;
-          // A restarted server routes keys by the stored distribution, so a new one is stored at
-          // once.
-          if (keys.distribution() != summary.distribution()) {
-            store();
-          } else {
-            commitIfDue();
-          }
-        });
+    change(() -> {
+      interpreter.beginInstance();
+      if (executions.get(0).version() >= ManagedReplica.FEED_VERSION
+          && !notes().containsKey(ReplicaStatus.FEED_NOTE)) {
+        keys.note(ReplicaStatus.FEED_NOTE, "");
+      }
+      if (executions.get(0).isDiskFull()) {
+        disk().freeDeletedSpace();
+      }
+      for (int i = 0; i < outputs.length; i++) {
+        outputs[i] = interpret(executions.get(i));
+      }
+      executedUpTo = instance;
+      // A restarted server routes keys by the stored distribution, so a new one is stored at
+      // once.
+      if (keys.distribution() != summary.distribution()) {
+        store();
+      } else {
+        commitIfDue();
+      }
+    });
     return outputs;
   }
 
@@ -324,14 +323,13 @@ public final class Database implements StateMachine, AutoCloseable {
    */
   void resizeCache(long bytes) throws IOException {
     if (bytes != cache.bytes()) {
-      change(
-          () -> {
-            if (!disk().isWriting()) {
-              cache.approach(bytes);
-              commitIfDue();
-              keys.resizeCache(cache.bytes());
-            }
-          });
+      change(() -> {
+        if (!disk().isWriting()) {
+          cache.approach(bytes);
+          commitIfDue();
+          keys.resizeCache(cache.bytes());
+        }
+      });
     }
   }
 
@@ -364,11 +362,10 @@ public final class Database implements StateMachine, AutoCloseable {
 
   /** Writes all changes to files, and waits until they are durable. */
   void flushAndWait() throws IOException {
-    change(
-        () -> {
-          commit();
-          disk().flush();
-        });
+    change(() -> {
+      commit();
+      disk().flush();
+    });
   }
 
   private void store() {
@@ -401,24 +398,22 @@ public final class Database implements StateMachine, AutoCloseable {
         new Checkpoint() {
           @Override
           public Snapshot capture() throws IOException {
-            return query(
-                () -> {
-                  store();
-                  return disk().capture();
-                });
+            return query(() -> {
+              store();
+              return disk().capture();
+            });
           }
 
           @Override
           public void restore(long instance, Path directory) throws IOException {
-            replace(
-                () -> {
-                  if (RocksDatabase.isCheckpoint(directory)) {
-                    records = recordsOf(disk().restore(directory));
-                    continueAt(instance);
-                  } else {
-                    load(instance, to -> OldCheckpoint.read(directory, to));
-                  }
-                });
+            replace(() -> {
+              if (RocksDatabase.isCheckpoint(directory)) {
+                records = recordsOf(disk().restore(directory));
+                continueAt(instance);
+              } else {
+                load(instance, to -> OldCheckpoint.read(directory, to));
+              }
+            });
           }
         });
   }
@@ -527,11 +522,10 @@ public final class Database implements StateMachine, AutoCloseable {
    * read nor stored.
    */
   private void change(Modification modification) throws IOException {
-    replace(
-        () -> {
-          disk().requireUsable();
-          modification.run();
-        });
+    replace(() -> {
+      disk().requireUsable();
+      modification.run();
+    });
   }
 
   /** Like {@link #change}, but also for a database that has failed. */

@@ -87,9 +87,8 @@ final class InstanceEvents implements KeyspaceListener {
       add(open.keys(), Kind.CHANGES, Bytes.EMPTY, changes.encode());
       changes = new KeyChanges();
     }
-    reports.forEach(
-        (server, report) ->
-            add(open.statistics(), Kind.REPORT, Longs.toByteArray(server), report.encode()));
+    reports.forEach((server, report) ->
+        add(open.statistics(), Kind.REPORT, Longs.toByteArray(server), report.encode()));
     reports.clear();
     if (expiredKeys > 0) {
       add(open.statistics(), Kind.EXPIRED, Bytes.EMPTY, Longs.toByteArray(expiredKeys));

@@ -86,12 +86,11 @@ public final class ManagedReplica implements QueryMachine, CloseableMachine {
     }
 
     public byte[] next() throws IOException {
-      return database.withRanges(
-          keys -> {
-            SlotSteps.Batch batch = steps.new Batch();
-            records.next(keys, batch);
-            return batch.toValue();
-          });
+      return database.withRanges(keys -> {
+        SlotSteps.Batch batch = steps.new Batch();
+        records.next(keys, batch);
+        return batch.toValue();
+      });
     }
 
     public boolean shouldFreeze() throws IOException {
@@ -205,24 +204,22 @@ public final class ManagedReplica implements QueryMachine, CloseableMachine {
 
   /** Returns the value that begins to move the next surplus slots, which must go to a group. */
   public byte[] beginMove(int target) throws IOException {
-    return database.withRanges(
-        keys -> {
-          SlotState state = requireNonNull(keys.slots());
-          int first = state.surplus().nextSetBit(0);
-          Preconditions.checkState(first >= 0, "the slots have changed");
-          return SlotSteps.begin(
-              state.plan().number(), first, SlotExport.lastSlot(keys, first), target);
-        });
+    return database.withRanges(keys -> {
+      SlotState state = requireNonNull(keys.slots());
+      int first = state.surplus().nextSetBit(0);
+      Preconditions.checkState(first >= 0, "the slots have changed");
+      return SlotSteps.begin(
+          state.plan().number(), first, SlotExport.lastSlot(keys, first), target);
+    });
   }
 
   /** Begins an export; see {@link SlotExport}. Only one may be open at a time. */
   public Export export(SlotSteps steps, Set<String> sentScripts) throws IOException {
-    return database.withKeys(
-        keys -> {
-          SlotExport records = new SlotExport(keys, steps.move(), sentScripts);
-          database.observe(records);
-          return new Export(steps, records);
-        });
+    return database.withKeys(keys -> {
+      SlotExport records = new SlotExport(keys, steps.move(), sentScripts);
+      database.observe(records);
+      return new Export(steps, records);
+    });
   }
 
   @Override

@@ -44,13 +44,12 @@ final class PortableDigest implements StateDigest {
   @Override
   public byte[] compute(Runnable pause) throws IOException {
     Hasher hash = Hashing.sha256().newHasher();
-    visit(
-        (key, value) -> {
-          ByteBuffer lengths = ByteBuffer.allocate(2 * Integer.BYTES);
-          hash.putBytes(lengths.putInt(key.length).putInt(value.length).flip());
-          hash.putBytes(key).putBytes(value);
-          pause.run();
-        });
+    visit((key, value) -> {
+      ByteBuffer lengths = ByteBuffer.allocate(2 * Integer.BYTES);
+      hash.putBytes(lengths.putInt(key.length).putInt(value.length).flip());
+      hash.putBytes(key).putBytes(value);
+      pause.run();
+    });
     return hash.hash().asBytes();
   }
 

@@ -22,16 +22,15 @@ interface RecordSource {
     PortableRecords.Loader loader = new PortableRecords.Loader(records, cacheBytes);
     long[] bytes = {0};
     long[] reportedAt = {System.nanoTime()};
-    read(
-        row -> {
-          loader.add(row);
-          bytes[0] += row.key().length + row.value().length;
-          if (System.nanoTime() - reportedAt[0] > PROGRESS_NANOS) {
-            reportedAt[0] = System.nanoTime();
-            LoggerFactory.getLogger(RecordSource.class)
-                .info("{} has loaded {} MiB so far", records.disk(), bytes[0] >> 20);
-          }
-        });
+    read(row -> {
+      loader.add(row);
+      bytes[0] += row.key().length + row.value().length;
+      if (System.nanoTime() - reportedAt[0] > PROGRESS_NANOS) {
+        reportedAt[0] = System.nanoTime();
+        LoggerFactory.getLogger(RecordSource.class)
+            .info("{} has loaded {} MiB so far", records.disk(), bytes[0] >> 20);
+      }
+    });
     return loader.finish();
   }
 }

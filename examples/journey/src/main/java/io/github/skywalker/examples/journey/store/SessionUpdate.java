@@ -134,12 +134,11 @@ public final class SessionUpdate {
     out.writeInt(change.counts().size());
     change
         .counts()
-        .forEach(
-            (topic, count) -> {
-              out.writeByte(topic.kind().code());
-              write(topic.bytes(), out);
-              out.writeInt(count);
-            });
+        .forEach((topic, count) -> {
+          out.writeByte(topic.kind().code());
+          write(topic.bytes(), out);
+          out.writeInt(count);
+        });
     out.writeInt(change.requests().size());
     for (MoveRequest request : change.requests()) {
       out.writeUTF(request.action().name());

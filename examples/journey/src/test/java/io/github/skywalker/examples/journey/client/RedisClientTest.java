@@ -57,11 +57,10 @@ class RedisClientTest {
         Socket server = port.accept()) {
       // The text may not fit into the buffers of the sockets.
       FutureTask<Void> sent =
-          new FutureTask<>(
-              () -> {
-                server.getOutputStream().write(text.getBytes(US_ASCII));
-                return null;
-              });
+          new FutureTask<>(() -> {
+            server.getOutputStream().write(text.getBytes(US_ASCII));
+            return null;
+          });
       new Thread(sent, "server").start();
       Answer answer = client.call(Utf8.words("PING"), MILLIS);
       Futures.getUnchecked(sent);

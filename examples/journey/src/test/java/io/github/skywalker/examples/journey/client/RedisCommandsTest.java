@@ -34,11 +34,10 @@ class RedisCommandsTest {
   private static Answer array(Object... items) {
     return new Answer.Many(
         Stream.of(items)
-            .map(
-                item ->
-                    item instanceof Answer answer
-                        ? answer
-                        : new Answer.Bulk(item.toString().getBytes(UTF_8)))
+            .map(item ->
+                item instanceof Answer answer
+                    ? answer
+                    : new Answer.Bulk(item.toString().getBytes(UTF_8)))
             .toList());
   }
 

@@ -140,10 +140,9 @@ class ReshardClientsTest {
           "slots on all six servers",
           () ->
               ClusterSlotsParser.parse(lettuce.clusterSlots()).stream()
-                      .flatMap(
-                          range ->
-                              Stream.concat(
-                                  Stream.of(range.getUpstream()), range.getReplicaNodes().stream()))
+                      .flatMap(range ->
+                          Stream.concat(
+                              Stream.of(range.getUpstream()), range.getReplicaNodes().stream()))
                       .map(node -> node.getNodeId())
                       .distinct()
                       .count()

@@ -35,9 +35,8 @@ final class RunningCluster implements AutoCloseable {
   private final int basePort =
       FreePorts.findBase(
           IntStream.range(0, 3)
-              .flatMap(
-                  i ->
-                      IntStream.of(i, i + Addresses.CLIENT_PORT_OFFSET, i + AdminPages.PORT_OFFSET))
+              .flatMap(i ->
+                  IntStream.of(i, i + Addresses.CLIENT_PORT_OFFSET, i + AdminPages.PORT_OFFSET))
               .toArray());
   private final ServiceProcesses processes;
 

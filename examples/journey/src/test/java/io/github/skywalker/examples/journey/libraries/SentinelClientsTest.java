@@ -221,13 +221,12 @@ class SentinelClientsTest {
   private void awaitStranded(int port) {
     Await.slowly(180, "the server without a majority")
         .ignoreExceptions()
-        .until(
-            () -> {
-              try (RawClient client = RawClient.local(port)) {
-                client.call("AUTH " + PASSWORD);
-                return client.call("SENTINEL CKQUORUM " + NAME).startsWith("-NOQUORUM");
-              }
-            });
+        .until(() -> {
+          try (RawClient client = RawClient.local(port)) {
+            client.call("AUTH " + PASSWORD);
+            return client.call("SENTINEL CKQUORUM " + NAME).startsWith("-NOQUORUM");
+          }
+        });
   }
 
   private List<String> askWhenReady(int port) {

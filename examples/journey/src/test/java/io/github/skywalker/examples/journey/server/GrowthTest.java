@@ -114,13 +114,12 @@ class GrowthTest {
             listsAllKeys(connect(server)),
             runsScript(connect(server), sha))) {
       checks.add(
-          threads.submit(
-              () -> {
-                for (int number = 0; !isDone.get(); number++) {
-                  round.run(number);
-                }
-                return null;
-              }));
+          threads.submit(() -> {
+            for (int number = 0; !isDone.get(); number++) {
+              round.run(number);
+            }
+            return null;
+          }));
     }
     servers.reshard(6);
     Conditions.await(

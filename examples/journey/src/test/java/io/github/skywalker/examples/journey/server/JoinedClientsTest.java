@@ -188,9 +188,8 @@ class JoinedClientsTest {
             .lines()
             .skip(1)
             .filter(line -> !line.startsWith("cmdstat_info"))
-            .map(
-                line ->
-                    line.replaceAll("cmdstat_(.*):calls=(\\d+),.*,failed_calls=(\\d+)", "$1 $2 $3"))
+            .map(line ->
+                line.replaceAll("cmdstat_(.*):calls=(\\d+),.*,failed_calls=(\\d+)", "$1 $2 $3"))
             .collect(Collectors.joining(", ")));
     assertEquals(5, client.info("keyspace_hits"));
     assertEquals(3, client.info("keyspace_misses"));
@@ -248,11 +247,10 @@ class JoinedClientsTest {
     List<Future<?>> readers = new ArrayList<>();
     for (CachingClient cache : caches) {
       readers.add(
-          threads.submit(
-              () -> {
-                loadAll(cache);
-                return null;
-              }));
+          threads.submit(() -> {
+            loadAll(cache);
+            return null;
+          }));
     }
     for (String key : KEYS) {
       Conditions.await("a write", () -> writer.call("SET " + key + " " + value).equals("+OK"));

@@ -102,11 +102,10 @@ class SentinelAndPauseTest {
   private void await(int id, String command, String pattern) {
     Await.slowly(60, command + " on server " + id)
         .pollInterval(Duration.ofMillis(20))
-        .untilAsserted(
-            () -> {
-              String reply = ask(id, command);
-              assertTrue(reply.matches(pattern), reply);
-            });
+        .untilAsserted(() -> {
+          String reply = ask(id, command);
+          assertTrue(reply.matches(pattern), reply);
+        });
   }
 
   /** Waits until all running servers name the same running server. */

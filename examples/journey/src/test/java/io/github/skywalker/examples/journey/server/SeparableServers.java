@@ -107,12 +107,11 @@ final class SeparableServers implements AutoCloseable {
 
   /** Holds back the bytes between a server and the others, or delivers them. */
   void setCutOff(int server, boolean isCutOff) {
-    relays.forEach(
-        (pair, relay) -> {
-          if (pair.contains(server)) {
-            relay.block(isCutOff);
-          }
-        });
+    relays.forEach((pair, relay) -> {
+      if (pair.contains(server)) {
+        relay.block(isCutOff);
+      }
+    });
   }
 
   String logs() {

@@ -75,11 +75,10 @@ class StatisticsTest {
             .call("INFO commandstats")
             .lines()
             .skip(1)
-            .map(
-                line ->
-                    line.replaceAll(
-                        "cmdstat_(.*):calls=(\\d+),usec=\\d+,usec_per_call=\\d+\\.\\d\\d,rejected_calls=(\\d+),failed_calls=(\\d+)",
-                        "$1 $2 $3 $4"))
+            .map(line ->
+                line.replaceAll(
+                    "cmdstat_(.*):calls=(\\d+),usec=\\d+,usec_per_call=\\d+\\.\\d\\d,rejected_calls=(\\d+),failed_calls=(\\d+)",
+                    "$1 $2 $3 $4"))
             .collect(Collectors.joining(", ")));
     assertEquals(
         List.of(

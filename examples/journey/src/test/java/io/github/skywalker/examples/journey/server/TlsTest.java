@@ -183,14 +183,13 @@ public class TlsTest {
     TlsFiles client = TlsFiles.read(AUTHORITY.issue(directory.resolve("client"), List.of()));
     try (var port = client.context().getServerSocketFactory().createServerSocket(0)) {
       Thread impostor =
-          new Thread(
-              () -> {
-                try (Socket accepted = port.accept()) {
-                  accepted.getInputStream().readAllBytes();
-                } catch (IOException refused) {
-                  // The client refuses the connection.
-                }
-              });
+          new Thread(() -> {
+            try (Socket accepted = port.accept()) {
+              accepted.getInputStream().readAllBytes();
+            } catch (IOException refused) {
+              // The client refuses the connection.
+            }
+          });
       impostor.start();
       IOException refused =
           assertThrows(

@@ -242,14 +242,13 @@ class BlockingComparisonTest {
   private String[] expand(String line, String key) {
     return Splitter.on(' ')
         .splitToStream(line)
-        .map(
-            word ->
-                switch (word) {
-                  case "K" -> key;
-                  case "L" -> key.equals("k0") ? "k1" : "k0";
-                  case "G" -> "g" + (1 + random.nextInt(2));
-                  default -> word.replace("N", "" + ++number);
-                })
+        .map(word ->
+            switch (word) {
+              case "K" -> key;
+              case "L" -> key.equals("k0") ? "k1" : "k0";
+              case "G" -> "g" + (1 + random.nextInt(2));
+              default -> word.replace("N", "" + ++number);
+            })
         .toArray(String[]::new);
   }
 

@@ -179,10 +179,8 @@ class ClusterComparisonTest {
       boolean hasAllOptions = coverage.values().stream().allMatch(each -> each.missing().isEmpty());
       isLast = generated >= commands && hasAllOptions;
       if (round == ROUNDS_FOR_OPTIONS) {
-        coverage.forEach(
-            (role, each) ->
-                assertEquals(
-                    Set.of(), each.missing(), "add templates; never succeeded on " + role));
+        coverage.forEach((role, each) ->
+            assertEquals(Set.of(), each.missing(), "add templates; never succeeded on " + role));
       }
       if (isLast || round % ROUNDS_WITH_THE_SAME_DATA == 0) {
         compareMessages();

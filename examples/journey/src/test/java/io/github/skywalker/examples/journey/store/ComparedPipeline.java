@@ -55,11 +55,10 @@ final class ComparedPipeline {
       }
       // A server stops reading while its replies are not read.
       Future<?> sent =
-          threads.submit(
-              () -> {
-                client.sendAll(commands);
-                return null;
-              });
+          threads.submit(() -> {
+            client.sendAll(commands);
+            return null;
+          });
       List<Resp> replies = new ArrayList<>();
       while (!client.hasEnded()) {
         Resp reply = client.readResp();

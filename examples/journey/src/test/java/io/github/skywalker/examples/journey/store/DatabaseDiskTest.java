@@ -111,15 +111,14 @@ class DatabaseDiskTest {
       String element = noise(10_000);
       AtomicBoolean isFull = new AtomicBoolean(true);
       FutureTask<Integer> writes =
-          new FutureTask<>(
-              () -> {
-                int count = 0;
-                while (isFull.get()) {
-                  assertEquals("" + ++count, replica.call("rpush", "list", element));
-                  replica.database.flush();
-                }
-                return count;
-              });
+          new FutureTask<>(() -> {
+            int count = 0;
+            while (isFull.get()) {
+              assertEquals("" + ++count, replica.call("rpush", "list", element));
+              replica.database.flush();
+            }
+            return count;
+          });
       new Thread(writes).start();
       Conditions.await("a write that waits for space", () -> writes.isDone() || isWaiting());
       isFull.set(false);
@@ -170,25 +169,24 @@ class DatabaseDiskTest {
     Path filler = disk.fill(0);
     byte[] value = new Proposal().add(Replica.words("set", "k", noise(10_000)), false).encode();
     FutureTask<Void> writes =
-        new FutureTask<>(
-            () -> {
-              for (long instance = 1; ; instance++) {
-                database.execute(
-                    new Execution(
-                        0,
-                        instance,
-                        1,
-                        ByteBuffer.wrap(value),
-                        Instant.EPOCH,
-                        0,
-                        false,
-                        Effects.NONE,
-                        Optional.empty(),
-                        Optional.empty(),
-                        Validity.UNCHECKED));
-                database.flush();
-              }
-            });
+        new FutureTask<>(() -> {
+          for (long instance = 1; ; instance++) {
+            database.execute(
+                new Execution(
+                    0,
+                    instance,
+                    1,
+                    ByteBuffer.wrap(value),
+                    Instant.EPOCH,
+                    0,
+                    false,
+                    Effects.NONE,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Validity.UNCHECKED));
+            database.flush();
+          }
+        });
     new Thread(writes).start();
     Conditions.await("a write that waits for space", () -> writes.isDone() || isWaiting());
     assertFalse(writes.isDone());

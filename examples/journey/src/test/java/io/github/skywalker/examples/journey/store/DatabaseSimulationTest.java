@@ -22,12 +22,9 @@ class DatabaseSimulationTest {
   private static final SimulationOptions OPTIONS =
       SimulationOptions.builder(
               directory -> Database.open(directory.resolve("0")), DatabaseSimulationTest::draw)
-          .outputCheck(
-              (command, output) ->
-                  assertTrue(
-                      output.equals(Command.OK)
-                          || output instanceof Long
-                          || output instanceof Replies))
+          .outputCheck((command, output) ->
+              assertTrue(
+                  output.equals(Command.OK) || output instanceof Long || output instanceof Replies))
           .build();
 
   @ParameterizedTest

@@ -79,10 +79,9 @@ class DumpRestoreTest {
                 "journey cannot store a value of the module type ReJSON-RL",
             "18 0000000000000000 01 05 01'f 01'v",
                 "journey cannot store a hash with fields that expire");
-    errors.forEach(
-        (value, error) ->
-            assertEquals(
-                "ERR " + error, replica.call("restore", "k", "0", Payloads.of(value), "replace")));
+    errors.forEach((value, error) ->
+        assertEquals(
+            "ERR " + error, replica.call("restore", "k", "0", Payloads.of(value), "replace")));
     assertEquals("old", replica.run("get k"));
   }
 

@@ -280,9 +280,7 @@ class KeyspaceTest {
     List<String> listed =
         Splitter.onPattern("\\W").splitToList(page.substring(0, page.indexOf("## Omitted")));
     DataCommands.all()
-        .forEach(
-            command ->
-                assertTrue(
-                    listed.contains(command.name().toUpperCase(Locale.ROOT)), command::name));
+        .forEach(command ->
+            assertTrue(listed.contains(command.name().toUpperCase(Locale.ROOT)), command::name));
   }
 }

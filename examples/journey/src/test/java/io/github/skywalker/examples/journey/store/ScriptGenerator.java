@@ -142,10 +142,8 @@ final class ScriptGenerator {
   private String expand(String template, int depth) {
     return CHOICE
         .matcher(template)
-        .replaceAll(
-            found ->
-                Matcher.quoteReplacement(
-                    expand(choose(found.group().charAt(1), depth), depth + 1)));
+        .replaceAll(found ->
+            Matcher.quoteReplacement(expand(choose(found.group().charAt(1), depth), depth + 1)));
   }
 
   private String choose(char kind, int depth) {

@@ -103,13 +103,12 @@ public final class Jobs extends TableMachine {
 
   private Optional<Job> remove(JobKey key) {
     Optional<Job> removed = jobs.get(key);
-    removed.ifPresent(
-        job -> {
-          jobs.delete(key);
-          due.cancel(key);
-          addToCount(key.tenant(), job.state(), -1);
-          ready.delete(new Turn(key.tenant(), job.since(), key.id()));
-        });
+    removed.ifPresent(job -> {
+      jobs.delete(key);
+      due.cancel(key);
+      addToCount(key.tenant(), job.state(), -1);
+      ready.delete(new Turn(key.tenant(), job.since(), key.id()));
+    });
     return removed;
   }
 

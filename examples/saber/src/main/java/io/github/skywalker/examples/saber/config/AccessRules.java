@@ -84,15 +84,14 @@ public record AccessRules(
       schemes.add("digest");
     }
     file.withPrefix("authProvider.")
-        .forEach(
-            (key, provider) -> {
-              String scheme = SCHEME_OF_PROVIDER.get(provider);
-              if (scheme == null) {
-                throw Protections.unsupported(
-                    key + "=" + provider, "saber has the schemes digest, ip, sasl and x509");
-              }
-              schemes.add(scheme);
-            });
+        .forEach((key, provider) -> {
+          String scheme = SCHEME_OF_PROVIDER.get(provider);
+          if (scheme == null) {
+            throw Protections.unsupported(
+                key + "=" + provider, "saber has the schemes digest, ip, sasl and x509");
+          }
+          schemes.add(scheme);
+        });
     String ofCertificates = file.text("ssl.authProvider", "x509");
     if (!ofCertificates.equals("x509")) {
       throw Protections.unsupported(

@@ -60,12 +60,11 @@ final class JaasFile {
       }
       module
           .getOptions()
-          .forEach(
-              (option, password) -> {
-                if (option.startsWith(USER)) {
-                  passwords.put(option.substring(USER.length()), password.toString());
-                }
-              });
+          .forEach((option, password) -> {
+            if (option.startsWith(USER)) {
+              passwords.put(option.substring(USER.length()), password.toString());
+            }
+          });
     }
     String superPassword = settings.text("SASLAuthenticationProvider.superPassword", "");
     if (!superPassword.isEmpty()) {

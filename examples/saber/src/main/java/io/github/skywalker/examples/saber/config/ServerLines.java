@@ -49,14 +49,9 @@ final class ServerLines {
     return lines.stream()
         .filter(server -> server.id() == id)
         .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "This server has the id "
-                        + id
-                        + ", but the setting server."
-                        + id
-                        + " is missing"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "This server has the id " + id + ", but the setting server." + id + " is missing"));
   }
 
   /**

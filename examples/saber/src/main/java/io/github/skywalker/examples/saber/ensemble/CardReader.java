@@ -27,9 +27,8 @@ interface CardReader {
     return places -> {
       Map<Address, Card> cards = new LinkedHashMap<>();
       Answer.collect(visits, places.stream().map(Address::of).toList())
-          .forEach(
-              (address, answer) ->
-                  Optional.ofNullable(answer.card()).ifPresent(card -> cards.put(address, card)));
+          .forEach((address, answer) ->
+              Optional.ofNullable(answer.card()).ifPresent(card -> cards.put(address, card)));
       return cards;
     };
   }

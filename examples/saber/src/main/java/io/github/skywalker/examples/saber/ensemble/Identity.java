@@ -190,13 +190,12 @@ public final class Identity {
   /** Returns the nodes at the addresses that the file has for their servers. */
   private List<Member> relocated(List<Member> nodes) {
     return nodes.stream()
-        .map(
-            node ->
-                node.nodeId() == self.nodeId()
-                    ? self
-                    : Servers.at(
-                        Servers.find(settings.members(), Servers.idOf(node)).orElse(node),
-                        node.nodeId()))
+        .map(node ->
+            node.nodeId() == self.nodeId()
+                ? self
+                : Servers.at(
+                    Servers.find(settings.members(), Servers.idOf(node)).orElse(node),
+                    node.nodeId()))
         .toList();
   }
 

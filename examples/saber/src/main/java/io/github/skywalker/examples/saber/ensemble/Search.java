@@ -185,10 +185,8 @@ final class Search {
 
   private static Stream<Integer> knownNodes(List<Card> cards) {
     return cards.stream()
-        .flatMap(
-            card ->
-                Stream.concat(
-                    card.knownNodes().stream(), card.members().stream().map(Member::nodeId)));
+        .flatMap(card ->
+            Stream.concat(card.knownNodes().stream(), card.members().stream().map(Member::nodeId)));
   }
 
   private int newNodeId(List<Card> cards) {

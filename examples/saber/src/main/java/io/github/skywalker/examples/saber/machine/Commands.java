@@ -87,9 +87,8 @@ public final class Commands {
             .putLong(process)
             .putInt(leaseMillis)
             .putInt(sweepMillis);
-    lost.forEach(
-        each ->
-            out.putLong(each.session()).putLong(each.connection()).putInt(each.remainingMillis()));
+    lost.forEach(each ->
+        out.putLong(each.session()).putLong(each.connection()).putInt(each.remainingMillis()));
     return out.toArray();
   }
 

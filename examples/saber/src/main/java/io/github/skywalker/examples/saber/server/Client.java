@@ -358,18 +358,17 @@ final class Client implements LocalClients.Receiver {
   private void await(Request request, CompletableFuture<Code> outcome) {
     phase = Phase.WAITING;
     var unused =
-        outcome.whenComplete(
-            (code, failure) -> {
-              synchronized (server.machine()) {
-                if (failure != null) {
-                  close(failure.toString());
-                } else if (phase == Phase.WAITING) {
-                  phase = Phase.SERVING;
-                  read(request, code == Code.OK ? null : Answer.of(code));
-                  outbox.wake();
-                }
-              }
-            });
+        outcome.whenComplete((code, failure) -> {
+          synchronized (server.machine()) {
+            if (failure != null) {
+              close(failure.toString());
+            } else if (phase == Phase.WAITING) {
+              phase = Phase.SERVING;
+              read(request, code == Code.OK ? null : Answer.of(code));
+              outbox.wake();
+            }
+          }
+        });
   }
 
   @Override

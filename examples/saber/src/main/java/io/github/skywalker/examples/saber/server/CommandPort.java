@@ -124,9 +124,8 @@ final class CommandPort implements ClientPort.Protocol {
     return commands
         .run(name)
         .map(values -> json(HttpResponseStatus.OK, values))
-        .orElseGet(
-            () ->
-                error(HttpResponseStatus.NOT_FOUND, "Unknown command. " + prefix + " lists all."));
+        .orElseGet(() ->
+            error(HttpResponseStatus.NOT_FOUND, "Unknown command. " + prefix + " lists all."));
   }
 
   private static FullHttpResponse error(HttpResponseStatus status, String text) {

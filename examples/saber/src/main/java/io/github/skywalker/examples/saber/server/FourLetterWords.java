@@ -130,11 +130,10 @@ final class FourLetterWords {
     StringBuilder text = new StringBuilder("SessionTracker dump:\n");
     text.append(
         "Session Sets (" + sessions.size() + ")/(" + server.machine().sessions().size() + "):\n");
-    sessions.forEach(
-        (time, ids) -> {
-          text.append(ids.size() + " expire at " + Instant.ofEpochMilli(time) + ":\n");
-          ids.forEach(id -> text.append("\t" + hex(id) + "\n"));
-        });
+    sessions.forEach((time, ids) -> {
+      text.append(ids.size() + " expire at " + Instant.ofEpochMilli(time) + ":\n");
+      ids.forEach(id -> text.append("\t" + hex(id) + "\n"));
+    });
     text.append("ephemeral nodes dump:\nSessions with Ephemerals (" + ephemerals.size() + "):\n");
     text.append(lists(ephemerals, id -> hex(id) + ":", path -> path));
     text.append("Connections dump:\nConnections Sets (1)/(" + clients.size() + "):\n");
@@ -160,11 +159,10 @@ final class FourLetterWords {
   private static <K, V> String lists(
       Map<K, ? extends Collection<V>> lists, Function<K, String> key, Function<V, String> value) {
     StringBuilder text = new StringBuilder();
-    lists.forEach(
-        (head, values) -> {
-          text.append(key.apply(head)).append('\n');
-          values.forEach(each -> text.append('\t').append(value.apply(each)).append('\n'));
-        });
+    lists.forEach((head, values) -> {
+      text.append(key.apply(head)).append('\n');
+      values.forEach(each -> text.append('\t').append(value.apply(each)).append('\n'));
+    });
     return text.toString();
   }
 }

@@ -103,9 +103,8 @@ final class HttpCommands implements CommandPort.Commands {
     Map<String, Object> values = new LinkedHashMap<>();
     monitor
         .configuration()
-        .forEach(
-            (name, value) ->
-                values.put(CaseFormat.LOWER_CAMEL.to(CaseFormat.LOWER_UNDERSCORE, name), value));
+        .forEach((name, value) ->
+            values.put(CaseFormat.LOWER_CAMEL.to(CaseFormat.LOWER_UNDERSCORE, name), value));
     return values;
   }
 

@@ -164,11 +164,10 @@ record Monitor(Shared server) {
         .machine()
         .sessions()
         .remainingMillis()
-        .forEach(
-            (id, left) ->
-                sessions
-                    .computeIfAbsent((now + left) / 1000 * 1000, time -> new ArrayList<>())
-                    .add(id));
+        .forEach((id, left) ->
+            sessions
+                .computeIfAbsent((now + left) / 1000 * 1000, time -> new ArrayList<>())
+                .add(id));
     return sessions;
   }
 

@@ -148,11 +148,10 @@ final class Reconfiguration {
   private CompletableFuture<Code> execute(Plan plan) {
     if (plan.changes().isEmpty()) {
       return list.publish(plan.addresses(), plan.leaving())
-          .thenCompose(
-              result ->
-                  result.status() == Status.OK
-                      ? CompletableFuture.completedFuture(Code.OK)
-                      : unknown(result.status()));
+          .thenCompose(result ->
+              result.status() == Status.OK
+                  ? CompletableFuture.completedFuture(Code.OK)
+                  : unknown(result.status()));
     }
     return server
         .node()

@@ -37,12 +37,11 @@ final class UpgradeFinalizer implements AutoCloseable {
       var unused =
           node.control()
               .finalizeUpgrade()
-              .whenComplete(
-                  (formats, failure) -> {
-                    if (failure != null) {
-                      repeat(String.valueOf(failure.getMessage()));
-                    }
-                  });
+              .whenComplete((formats, failure) -> {
+                if (failure != null) {
+                  repeat(String.valueOf(failure.getMessage()));
+                }
+              });
     }
   }
 

@@ -136,10 +136,9 @@ final class Upkeep implements AutoCloseable {
     boolean hasOtherMembers =
         !listed.keySet().containsAll(members)
             || listed.entrySet().stream()
-                .anyMatch(
-                    entry ->
-                        !members.contains(entry.getKey())
-                            && !SaberMachine.isObserver(entry.getValue()));
+                .anyMatch(entry ->
+                    !members.contains(entry.getKey())
+                        && !SaberMachine.isObserver(entry.getValue()));
     Map<Integer, String> witnesses = list.unlistedWitnesses(listed); // They publish nothing.
     if ((hasOtherMembers || !witnesses.isEmpty()) && isMember()) {
       list.publish(witnesses, Set.of()).get();

@@ -18,10 +18,8 @@ record WatchReport(Map<String, List<Long>> byPath) {
   /** Returns the sorted paths that each session watches. */
   SortedMap<Long, List<String>> bySession() {
     SortedMap<Long, List<String>> paths = new TreeMap<>();
-    byPath.forEach(
-        (path, sessions) ->
-            sessions.forEach(
-                id -> paths.computeIfAbsent(id, first -> new ArrayList<>()).add(path)));
+    byPath.forEach((path, sessions) ->
+        sessions.forEach(id -> paths.computeIfAbsent(id, first -> new ArrayList<>()).add(path)));
     paths.values().forEach(Collections::sort);
     return paths;
   }

@@ -75,15 +75,13 @@ final class Watches {
 
   WatchReport report() {
     Map<String, List<Long>> byPath = new HashMap<>();
-    kindsByPath.forEach(
-        (path, watchers) ->
-            watchers.forEach(
-                (client, kinds) -> {
-                  Session session = client.session();
-                  if (kinds != CHILDREN && session != null) {
-                    byPath.computeIfAbsent(path, first -> new ArrayList<>(1)).add(session.id());
-                  }
-                }));
+    kindsByPath.forEach((path, watchers) ->
+        watchers.forEach((client, kinds) -> {
+          Session session = client.session();
+          if (kinds != CHILDREN && session != null) {
+            byPath.computeIfAbsent(path, first -> new ArrayList<>(1)).add(session.id());
+          }
+        }));
     return new WatchReport(byPath);
   }
 
@@ -179,12 +177,11 @@ final class Watches {
   private void collect(String path, int wanted, Set<Client> receivers) {
     Map<Client, Integer> watchers = kindsByPath.get(path);
     if (watchers != null) {
-      watchers.forEach(
-          (client, kinds) -> {
-            if ((kinds & wanted) != 0) {
-              receivers.add(client);
-            }
-          });
+      watchers.forEach((client, kinds) -> {
+        if ((kinds & wanted) != 0) {
+          receivers.add(client);
+        }
+      });
     }
   }
 }

@@ -197,10 +197,9 @@ public final class Acl {
     Subnet host = parseAddress(id);
     return host != null
         && subnets.stream()
-            .anyMatch(
-                entry ->
-                    (entry.permissions() & permissions) != 0
-                        && entry.subnet().contains(host.address()));
+            .anyMatch(entry ->
+                (entry.permissions() & permissions) != 0
+                    && entry.subnet().contains(host.address()));
   }
 
   private static boolean matches(Id allowed, List<Id> caller) {

@@ -296,11 +296,10 @@ class DifferentialTest {
   private static Set<String> shapes(String answer) {
     return answer
         .lines()
-        .map(
-            line ->
-                line.replaceAll("3\\.\\d+\\..*, built on .*", "VERSION")
-                    .replaceAll("lop=\\w+", "lop=")
-                    .replaceAll("0x\\p{XDigit}+|-?[\\d.]+", "N"))
+        .map(line ->
+            line.replaceAll("3\\.\\d+\\..*, built on .*", "VERSION")
+                .replaceAll("lop=\\w+", "lop=")
+                .replaceAll("0x\\p{XDigit}+|-?[\\d.]+", "N"))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 }

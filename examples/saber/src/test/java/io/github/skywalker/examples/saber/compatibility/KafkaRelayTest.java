@@ -115,11 +115,10 @@ final class KafkaRelayTest {
   private void emitUntilCommitted(Node node, String group) {
     int before = emitted.get(group).size();
     await("a commit of " + group)
-        .until(
-            () -> {
-              emitted.forEach((name, events) -> emit(node, name, name + " " + events.size()));
-              return committed(node, group) > before;
-            });
+        .until(() -> {
+          emitted.forEach((name, events) -> emit(node, name, name + " " + events.size()));
+          return committed(node, group) > before;
+        });
   }
 
   private void failAtALargeRecord(Node node) throws Exception {
@@ -144,18 +143,13 @@ final class KafkaRelayTest {
       reader.seekToBeginning(partitions);
       Map<TopicPartition, Long> ends = reader.endOffsets(partitions);
       await("the end of the topic")
-          .until(
-              () -> {
-                reader
-                    .poll(Duration.ofMillis(100))
-                    .forEach(
-                        record ->
-                            take(
-                                record,
-                                taken.computeIfAbsent(record.key(), key -> new ArrayList<>())));
-                return partitions.stream()
-                    .allMatch(part -> reader.position(part) >= ends.get(part));
-              });
+          .until(() -> {
+            reader
+                .poll(Duration.ofMillis(100))
+                .forEach(record ->
+                    take(record, taken.computeIfAbsent(record.key(), key -> new ArrayList<>())));
+            return partitions.stream().allMatch(part -> reader.position(part) >= ends.get(part));
+          });
     }
     return taken;
   }

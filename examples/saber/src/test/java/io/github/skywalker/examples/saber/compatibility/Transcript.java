@@ -142,12 +142,10 @@ final class Transcript {
   List<String> lines() {
     List<Long> order = List.copyOf(zxids);
     return lines.stream()
-        .map(
-            line ->
-                ZXID.matcher(line)
-                    .replaceAll(
-                        found ->
-                            "@" + Collections.binarySearch(order, Long.valueOf(found.group(1)))))
+        .map(line ->
+            ZXID.matcher(line)
+                .replaceAll(
+                    found -> "@" + Collections.binarySearch(order, Long.valueOf(found.group(1)))))
         .toList();
   }
 }

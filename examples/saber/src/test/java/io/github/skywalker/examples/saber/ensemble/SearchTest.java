@@ -250,17 +250,16 @@ class SearchTest {
       node =
           search
               .decide(round, true, null)
-              .map(
-                  it ->
-                      new Card(
-                          phase,
-                          it.self().nodeId(),
-                          0,
-                          THREE,
-                          THREE,
-                          it.founderTokens(),
-                          Set.of(),
-                          false))
+              .map(it ->
+                  new Card(
+                      phase,
+                      it.self().nodeId(),
+                      0,
+                      THREE,
+                      THREE,
+                      it.founderTokens(),
+                      Set.of(),
+                      false))
               .orElse(null);
       round.clear();
       return node != null;

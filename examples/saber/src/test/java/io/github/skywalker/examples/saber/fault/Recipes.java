@@ -123,11 +123,10 @@ final class Recipes implements Closeable {
               @Override
               public void takeLeadership(CuratorFramework leader) {
                 FutureTask<Void> term =
-                    new FutureTask<>(
-                        () -> {
-                          hold("selector", 1, 1);
-                          return null;
-                        });
+                    new FutureTask<>(() -> {
+                      hold("selector", 1, 1);
+                      return null;
+                    });
                 term.run();
                 terms.add(term);
               }

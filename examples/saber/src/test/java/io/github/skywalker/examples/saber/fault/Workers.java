@@ -26,15 +26,14 @@ final class Workers {
   void repeat(String name, Task task) {
     AtomicLong rounds = new AtomicLong();
     FutureTask<Void> end =
-        new FutureTask<>(
-            () -> {
-              while (!isStopped) {
-                task.run();
-                rounds.incrementAndGet();
-                Thread.sleep(10); // Limits the load.
-              }
-              return null;
-            });
+        new FutureTask<>(() -> {
+          while (!isStopped) {
+            task.run();
+            rounds.incrementAndGet();
+            Thread.sleep(10); // Limits the load.
+          }
+          return null;
+        });
     workers.add(new Worker(name, rounds, end));
     Thread thread = new Thread(end, name);
     thread.setDaemon(true);

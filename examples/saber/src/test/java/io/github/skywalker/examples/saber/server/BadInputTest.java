@@ -74,17 +74,16 @@ class BadInputTest {
     client = RawClient.open(cluster.address(1));
     RawClient other = RawClient.open(cluster.address(1));
     bystander =
-        new FutureTask<>(
-            () -> {
-              try (other) {
-                while (!ended.get()) {
-                  other.succeed(Call.set("/", null));
-                  other.succeed(Call.get("/"));
-                }
-                other.succeed(Call.CLOSE);
-              }
-              return null;
-            });
+        new FutureTask<>(() -> {
+          try (other) {
+            while (!ended.get()) {
+              other.succeed(Call.set("/", null));
+              other.succeed(Call.get("/"));
+            }
+            other.succeed(Call.CLOSE);
+          }
+          return null;
+        });
     new Thread(bystander).start();
   }
 

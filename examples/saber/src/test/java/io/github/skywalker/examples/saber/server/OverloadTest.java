@@ -62,12 +62,11 @@ class OverloadTest {
       client.succeed(Call.ephemeral("/lock"));
       // Delays the execution, as a long replay does. Heartbeats are still chosen.
       FutureTask<Boolean> delay =
-          new FutureTask<>(
-              () -> {
-                client.expectEnd();
-                MILLISECONDS.sleep(TIMEOUT + 2000);
-                return true;
-              });
+          new FutureTask<>(() -> {
+            client.expectEnd();
+            MILLISECONDS.sleep(TIMEOUT + 2000);
+            return true;
+          });
       var unused =
           LocalReplica.of(cluster.node(1), 0)
               .read(ReadConsistency.LOCAL, Executors.callable(delay));

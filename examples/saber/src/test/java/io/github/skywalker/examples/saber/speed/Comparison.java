@@ -124,9 +124,8 @@ public final class Comparison implements Callable<Integer> {
       client.succeed(
           Call.multi(
               Load.PATHS.stream()
-                  .map(
-                      path ->
-                          Op.create(path, Load.DATA, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
+                  .map(path ->
+                      Op.create(path, Load.DATA, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
                   .toList()));
     }
   }
@@ -163,19 +162,18 @@ public final class Comparison implements Callable<Integer> {
         "\n| "
             + client
             + " client | in flight | saber/s | ZooKeeper/s | ratio |\n|---|---:|---:|---:|---:|");
-    rates.forEach(
-        (load, pairs) -> {
-          double ours = median(pairs, pair -> pair[0]);
-          double theirs = median(pairs, pair -> pair[1]);
-          System.out.printf(
-              Locale.ROOT,
-              "| %s | %,d | %,.0f | %,.0f | %.1f |%n",
-              load.kind().title,
-              load.inFlight(),
-              ours,
-              theirs,
-              ours / theirs);
-        });
+    rates.forEach((load, pairs) -> {
+      double ours = median(pairs, pair -> pair[0]);
+      double theirs = median(pairs, pair -> pair[1]);
+      System.out.printf(
+          Locale.ROOT,
+          "| %s | %,d | %,.0f | %,.0f | %.1f |%n",
+          load.kind().title,
+          load.inFlight(),
+          ours,
+          theirs,
+          ours / theirs);
+    });
   }
 
   /** Spreads the requests over the sessions. A single request goes to the master. */

@@ -216,12 +216,11 @@ public final class ProcessCluster extends Ensemble {
 
   private void block(int server, boolean blocked) {
     assertFalse(relays.isEmpty(), "this cluster has no relays");
-    relays.forEach(
-        (pair, relay) -> {
-          if (pair.contains(server)) {
-            relay.block(blocked);
-          }
-        });
+    relays.forEach((pair, relay) -> {
+      if (pair.contains(server)) {
+        relay.block(blocked);
+      }
+    });
   }
 
   @Override

@@ -19,9 +19,8 @@ public final class TreeDump {
     byte[] data = client.getData(path, false, stat);
     List<String> acl =
         client.getACL(path, new Stat()).stream()
-            .map(
-                each ->
-                    each.getId().getScheme() + ":" + each.getId().getId() + ":" + each.getPerms())
+            .map(each ->
+                each.getId().getScheme() + ":" + each.getId().getId() + ":" + each.getPerms())
             .toList();
     String content = data == null ? "null" : Integer.toHexString(Arrays.hashCode(data));
     List<String> lines = new ArrayList<>();

@@ -66,13 +66,12 @@ public final class Program {
    */
   public static void runAndExit(CommandLine program, String... words) {
     CommandLine.IExecutionStrategy usual = program.getExecutionStrategy();
-    program.setExecutionStrategy(
-        parsed -> {
-          if (parsed.hasSubcommand() && parsed.subcommand().commandSpec().name().equals("server")) {
-            ServerLifetime.prepareProcess();
-          }
-          return usual.execute(parsed);
-        });
+    program.setExecutionStrategy(parsed -> {
+      if (parsed.hasSubcommand() && parsed.subcommand().commandSpec().name().equals("server")) {
+        ServerLifetime.prepareProcess();
+      }
+      return usual.execute(parsed);
+    });
     int status = CommandLine.ExitCode.SOFTWARE;
     try {
       status = program.execute(words);

@@ -117,15 +117,14 @@ public final class ClusterProcesses {
     TextTable table = new TextTable("node", "process", "clients", "admin page", "data", "log");
     launcher
         .processes()
-        .forEach(
-            (node, process) ->
-                table.add(
-                    node,
-                    process.pid(),
-                    Addresses.show(plan.clientAddressOf(node)),
-                    pages.show(node),
-                    plan.dataOf(node),
-                    plan.logOf(node)));
+        .forEach((node, process) ->
+            table.add(
+                node,
+                process.pid(),
+                Addresses.show(plan.clientAddressOf(node)),
+                pages.show(node),
+                plan.dataOf(node),
+                plan.logOf(node)));
     out.print(table);
   }
 

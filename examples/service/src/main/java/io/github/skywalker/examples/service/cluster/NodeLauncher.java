@@ -53,12 +53,11 @@ public final class NodeLauncher implements AutoCloseable {
     processes.put(node, process);
     return process
         .onExit()
-        .thenRun(
-            () -> {
-              if (process.equals(processes.get(node))) {
-                onFailure.accept(process);
-              }
-            });
+        .thenRun(() -> {
+          if (process.equals(processes.get(node))) {
+            onFailure.accept(process);
+          }
+        });
   }
 
   /** Returns a view of the nodes that should run. It includes those that have failed. */

@@ -44,12 +44,11 @@ public final class ClientTls implements AutoCloseable {
   private final Map<Channel, SSLEngine> connections = new ConcurrentHashMap<>();
 
   private final ScheduledExecutorService reader =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "tls-files");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "tls-files");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   private ClientTls(TlsFiles files, ClientAuth certificates) {
     this.certificates = certificates;
@@ -107,12 +106,11 @@ public final class ClientTls implements AutoCloseable {
     SslHandler handler = new SslHandler(engine);
     handler
         .handshakeFuture()
-        .addListener(
-            done -> {
-              if (done.isSuccess()) {
-                watch(handler.handshakeFuture().getNow(), engine);
-              }
-            });
+        .addListener(done -> {
+          if (done.isSuccess()) {
+            watch(handler.handshakeFuture().getNow(), engine);
+          }
+        });
     return handler;
   }
 

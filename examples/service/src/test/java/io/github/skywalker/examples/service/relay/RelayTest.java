@@ -146,12 +146,11 @@ final class RelayTest {
     BlockedLink link = new BlockedLink();
     try (Ends ends = connect(link)) {
       FutureTask<Boolean> sent =
-          new FutureTask<>(
-              () -> {
-                ends.near.getOutputStream().write(moreThanSocketsHold);
-                ends.near.shutdownOutput();
-                return true;
-              });
+          new FutureTask<>(() -> {
+            ends.near.getOutputStream().write(moreThanSocketsHold);
+            ends.near.shutdownOutput();
+            return true;
+          });
       new Thread(sent).start();
       Await.seconds(30).until(() -> link.readBytes.get() >= BlockedLink.MAX_BYTES);
       pass(ends.far, ends.near);

@@ -48,30 +48,29 @@ public final class Masterships {
   /** Returns a sentence for each time that two nodes were master at once. */
   public synchronized List<String> overlaps() {
     List<String> found = new ArrayList<>(wrong);
-    reports.forEach(
-        (group, byVersion) -> {
-          MasterReport earliestLater = null;
-          for (MasterReport report : byVersion.descendingMap().values()) {
-            if (earliestLater != null && earliestLater.earliestNanos() < report.latestNanos()) {
-              found.add(
-                  "group "
-                      + group
-                      + ": node "
-                      + report.node()
-                      + " was master with version "
-                      + report.version()
-                      + ", "
-                      + (report.latestNanos() - earliestLater.earliestNanos()) / 1000
-                      + " us after node "
-                      + earliestLater.node()
-                      + " was master with the later version "
-                      + earliestLater.version());
-            }
-            if (earliestLater == null || report.earliestNanos() < earliestLater.earliestNanos()) {
-              earliestLater = report;
-            }
-          }
-        });
+    reports.forEach((group, byVersion) -> {
+      MasterReport earliestLater = null;
+      for (MasterReport report : byVersion.descendingMap().values()) {
+        if (earliestLater != null && earliestLater.earliestNanos() < report.latestNanos()) {
+          found.add(
+              "group "
+                  + group
+                  + ": node "
+                  + report.node()
+                  + " was master with version "
+                  + report.version()
+                  + ", "
+                  + (report.latestNanos() - earliestLater.earliestNanos()) / 1000
+                  + " us after node "
+                  + earliestLater.node()
+                  + " was master with the later version "
+                  + earliestLater.version());
+        }
+        if (earliestLater == null || report.earliestNanos() < earliestLater.earliestNanos()) {
+          earliestLater = report;
+        }
+      }
+    });
     return found;
   }
 }

@@ -29,17 +29,15 @@ public final class HistoryCheck {
     List<String> wrong = new ArrayList<>();
     List<String> undecided = new ArrayList<>();
     Map<String, List<Operation>> byKey = history.operations();
-    byKey.forEach(
-        (key, operations) -> {
-          Linearizability.Answer answer = Linearizability.check(operations, maxRemembered);
-          switch (answer.verdict()) {
-            case LINEARIZABLE -> {}
-            case NOT_LINEARIZABLE ->
-                wrong.add("key " + key + " is not linearizable: " + answer.explanation());
-            case UNDECIDED ->
-                undecided.add("key " + key + " is undecided: " + answer.explanation());
-          }
-        });
+    byKey.forEach((key, operations) -> {
+      Linearizability.Answer answer = Linearizability.check(operations, maxRemembered);
+      switch (answer.verdict()) {
+        case LINEARIZABLE -> {}
+        case NOT_LINEARIZABLE ->
+            wrong.add("key " + key + " is not linearizable: " + answer.explanation());
+        case UNDECIDED -> undecided.add("key " + key + " is undecided: " + answer.explanation());
+      }
+    });
     int operations = byKey.values().stream().mapToInt(List::size).sum();
     return new Verdict(byKey.size(), operations, wrong, undecided);
   }
@@ -55,13 +53,12 @@ public final class HistoryCheck {
   public static List<String> wrongAppends(History history, Map<String, String> last) {
     List<String> wrong = new ArrayList<>();
     Map<String, Map<String, Integer>> counts = new HashMap<>();
-    last.forEach(
-        (key, state) -> {
-          Map<String, Integer> words = counts.computeIfAbsent(key, unknown -> new HashMap<>());
-          for (String word : state.split(" ", -1)) {
-            words.merge(word, 1, Integer::sum);
-          }
-        });
+    last.forEach((key, state) -> {
+      Map<String, Integer> words = counts.computeIfAbsent(key, unknown -> new HashMap<>());
+      for (String word : state.split(" ", -1)) {
+        words.merge(word, 1, Integer::sum);
+      }
+    });
     for (Step step : history.steps()) {
       Map<String, Integer> words = counts.get(step.key());
       if (words == null || step.kind() != OperationKind.APPEND || step.type() == Step.Type.INVOKE) {

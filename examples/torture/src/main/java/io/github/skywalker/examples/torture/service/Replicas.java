@@ -54,13 +54,12 @@ public final class Replicas {
     keys.addAll(other.keySet());
     return keys.stream()
         .filter(key -> !Objects.equals(one.get(key), other.get(key)))
-        .map(
-            key ->
-                key
-                    + " is "
-                    + one.getOrDefault(key, "missing")
-                    + " and "
-                    + other.getOrDefault(key, "missing"))
+        .map(key ->
+            key
+                + " is "
+                + one.getOrDefault(key, "missing")
+                + " and "
+                + other.getOrDefault(key, "missing"))
         .toList();
   }
 

@@ -28,11 +28,10 @@ final class Activities {
   void start(String name, Background.Activity activity) {
     Thread thread = new Thread(() -> repeat(activity), name);
     thread.setDaemon(true);
-    thread.setUncaughtExceptionHandler(
-        (failed, defect) -> {
-          log.error("{} has failed", name, defect);
-          results.wrong(name + " has failed: " + defect);
-        });
+    thread.setUncaughtExceptionHandler((failed, defect) -> {
+      log.error("{} has failed", name, defect);
+      results.wrong(name + " has failed: " + defect);
+    });
     threads.add(thread);
     thread.start();
   }

@@ -29,9 +29,8 @@ public record CommandText(@Nullable Function<byte[], String> ofCommand) {
   String of(MachineCall.Command command) {
     return command
         .reply()
-        .map(
-            reply ->
-                "reply " + reply.outcome() + " of " + reply.target() + " to " + of(reply.command()))
+        .map(reply ->
+            "reply " + reply.outcome() + " of " + reply.target() + " to " + of(reply.command()))
         .orElseGet(
             () -> of(command.bytes()) + command.sender().map(name -> " from " + name).orElse(""));
   }

@@ -310,13 +310,12 @@ public final class GroupOracle {
    */
   private void countFoundVotes(ObservedReplica observed, Replica replica) {
     HeldInstances.votes(replica)
-        .forEach(
-            (instance, ballot) -> {
-              if (instance > chosen.size()
-                  && Set.of(observed.nodeId()).equals(chosen.members(ballot.epoch()))) {
-                voted(ballot, instance, observed);
-              }
-            });
+        .forEach((instance, ballot) -> {
+          if (instance > chosen.size()
+              && Set.of(observed.nodeId()).equals(chosen.members(ballot.epoch()))) {
+            voted(ballot, instance, observed);
+          }
+        });
   }
 
   /** Notes that a node has found damage in its log that concerns this group. */
@@ -494,10 +493,9 @@ public final class GroupOracle {
   private static boolean binds(Replica replica, Ready ready) {
     boolean writes =
         ready.writes.stream()
-            .anyMatch(
-                write ->
-                    !(write instanceof Write.Chosen || write instanceof Write.Covered)
-                        && !isRemoval(write));
+            .anyMatch(write ->
+                !(write instanceof Write.Chosen || write instanceof Write.Covered)
+                    && !isRemoval(write));
     boolean says =
         Stream.concat(ready.sends.stream(), ready.afterSync.stream())
             .anyMatch(send -> !isHarmless(send.message()));
@@ -661,9 +659,8 @@ public final class GroupOracle {
         ballots.proposed(accept.ballot(), accept.instance(), accept.value(), observed.process());
     boolean writes =
         ready.writes.stream()
-            .anyMatch(
-                write ->
-                    write instanceof Write.Accepted vote && vote.instance() == accept.instance());
+            .anyMatch(write ->
+                write instanceof Write.Accepted vote && vote.instance() == accept.instance());
     if (isNew && !writes) {
       // The proposer knows that a value is chosen for this instance, so it votes without a write.
       voted(accept.ballot(), accept.instance(), observed);

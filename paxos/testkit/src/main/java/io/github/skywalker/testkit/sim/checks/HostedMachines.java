@@ -100,11 +100,10 @@ public final class HostedMachines implements AutoCloseable {
   private boolean isTooOld(ObservedReplica observed, String reason) {
     return experiment.isManaged()
         && experiment.subjects().stream()
-            .anyMatch(
-                each ->
-                    each.version() < each.newestVersion()
-                        && releaseOf(observed.process(), each.id()) == Release.OLD
-                        && reason.contains("machine " + each.id() + " is too old"));
+            .anyMatch(each ->
+                each.version() < each.newestVersion()
+                    && releaseOf(observed.process(), each.id()) == Release.OLD
+                    && reason.contains("machine " + each.id() + " is too old"));
   }
 
   /** Changes the release of the later processes of a host. */

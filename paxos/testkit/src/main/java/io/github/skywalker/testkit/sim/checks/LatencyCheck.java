@@ -69,9 +69,8 @@ public final class LatencyCheck {
 
   /** Called before a client proposes. */
   public void asked(Operation operation, int payloadBytes) {
-    waiting.replaceAll(
-        (earlier, bytes) ->
-            earlier.group == operation.group ? bytes + payloadBytes + ENTRY_BYTES : bytes);
+    waiting.replaceAll((earlier, bytes) ->
+        earlier.group == operation.group ? bytes + payloadBytes + ENTRY_BYTES : bytes);
     if (isChecked() && areConnected() && !isBusy(operation.group) && hasMaster(operation.group)) {
       operation.checkedFrom = scheduler.now();
       operation.checkedMaster = oracle.group(operation.group).chosen().masterVersion();
@@ -110,11 +109,10 @@ public final class LatencyCheck {
 
   private boolean hasMaster(int group) {
     return hosts.stream()
-        .anyMatch(
-            host ->
-                host.isOpen()
-                    && host.process().api().groups().contains(group)
-                    && LocalReplica.of(host.process().api(), group).isMaster());
+        .anyMatch(host ->
+            host.isOpen()
+                && host.process().api().groups().contains(group)
+                && LocalReplica.of(host.process().api(), group).isMaster());
   }
 
   /** Called when an operation has its answer. Checks the time that a proposal took. */

@@ -134,11 +134,9 @@ public final class ObservedReplica {
         && !hasStalled
         && forcesAtStep.keySet().stream()
             .flatMap(ready -> ready.writes.stream())
-            .anyMatch(
-                write ->
-                    (write instanceof Write.Accepted vote && vote.instance() == instance)
-                        || (write instanceof Write.Chosen learned
-                            && learned.instance() == instance));
+            .anyMatch(write ->
+                (write instanceof Write.Accepted vote && vote.instance() == instance)
+                    || (write instanceof Write.Chosen learned && learned.instance() == instance));
   }
 
   /**
@@ -306,20 +304,19 @@ public final class ObservedReplica {
    * ballot may be higher than before.
    */
   private void checkVotes(SortedMap<Long, Ballot> found, long chosenUpTo) {
-    votes.forEach(
-        (instance, ballot) -> {
-          Ballot held = found.getOrDefault(instance, Ballot.ZERO);
-          if (instance > chosenUpTo && ballot.above(held)) {
-            judge.fail(
-                "each vote is on disk before it is sent",
-                "group %d, node %d voted in %s at %d, and comes back with %s",
-                group,
-                host.id(),
-                ballot,
-                instance,
-                held);
-          }
-        });
+    votes.forEach((instance, ballot) -> {
+      Ballot held = found.getOrDefault(instance, Ballot.ZERO);
+      if (instance > chosenUpTo && ballot.above(held)) {
+        judge.fail(
+            "each vote is on disk before it is sent",
+            "group %d, node %d voted in %s at %d, and comes back with %s",
+            group,
+            host.id(),
+            ballot,
+            instance,
+            held);
+      }
+    });
     votes.putAll(found);
   }
 

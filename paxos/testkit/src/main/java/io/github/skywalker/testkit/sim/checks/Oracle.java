@@ -134,13 +134,12 @@ public final class Oracle {
    * not checked, as its node has no votes.
    */
   public void watchDisk(Host host) {
-    host.onDeletion(
-        (group, instance) -> {
-          ObservedReplica observed = group(group).observed(host);
-          if (!excusesDeletion.test(observed, instance)) {
-            group(group).deleting(observed, instance);
-          }
-        });
+    host.onDeletion((group, instance) -> {
+      ObservedReplica observed = group(group).observed(host);
+      if (!excusesDeletion.test(observed, instance)) {
+        group(group).deleting(observed, instance);
+      }
+    });
   }
 
   /** Sets a test for the checkpoints that a node must delete, even if it has no other. Rule K5. */

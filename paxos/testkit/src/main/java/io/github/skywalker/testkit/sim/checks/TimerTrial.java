@@ -116,9 +116,8 @@ public final class TimerTrial {
     boolean isStuck =
         expected.stream().map(Asked::due).distinct().count() == 1
             && results.stream()
-                .allMatch(
-                    each ->
-                        Arrays.equals(digest, each.digest()) && each.effects().kept().isEmpty());
+                .allMatch(each ->
+                    Arrays.equals(digest, each.digest()) && each.effects().kept().isEmpty());
     if (isStuck && digest != null) {
       judge.fail(
           ENDING_WAKE_UPS,

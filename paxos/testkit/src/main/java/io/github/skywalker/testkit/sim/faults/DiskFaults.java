@@ -177,10 +177,9 @@ final class DiskFaults {
   void lose(SplittableRandom random, Host host) {
     boolean hasMajority =
         oracle.groups().stream()
-            .allMatch(
-                group ->
-                    group.chosen().memberships().values().stream()
-                        .allMatch(members -> members.size() >= 3));
+            .allMatch(group ->
+                group.chosen().memberships().values().stream()
+                    .allMatch(members -> members.size() >= 3));
     boolean isAllowed =
         !diskLost
             && hasMajority

@@ -116,11 +116,10 @@ public class CatalogOperator {
     calling.add(process);
     var unused =
         call.apply(process.api())
-            .whenComplete(
-                (result, failure) -> {
-                  calling.remove(process);
-                  figures.count(what + (failure == null ? ": OK" : ": failed"));
-                });
+            .whenComplete((result, failure) -> {
+              calling.remove(process);
+              figures.count(what + (failure == null ? ": OK" : ": failed"));
+            });
   }
 
   public boolean isCalling() {

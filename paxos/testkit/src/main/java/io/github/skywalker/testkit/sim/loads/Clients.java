@@ -101,15 +101,14 @@ public final class Clients {
           Host host = pick(random, group);
           agenda.note("node %d, group %d", host.id(), group);
           if (!host.mustNotVote() && !swarm.isWitness(host.id())) {
-            host.call(
-                () -> {
-                  // A paused process may resume only after the faults have ended. Its clients then
-                  // start nothing new: a membership change could take the majority away from the
-                  // nodes that were picked to survive.
-                  if (!agenda.hasStopped() && host.process().api().groups().contains(group)) {
-                    call.at(random, host, group);
-                  }
-                });
+            host.call(() -> {
+              // A paused process may resume only after the faults have ended. Its clients then
+              // start nothing new: a membership change could take the majority away from the
+              // nodes that were picked to survive.
+              if (!agenda.hasStopped() && host.process().api().groups().contains(group)) {
+                call.at(random, host, group);
+              }
+            });
           }
         });
   }
@@ -249,11 +248,10 @@ public final class Clients {
     var unused =
         LocalReplica.of(host.process().api(), group)
             .readBarrier(consistency)
-            .whenComplete(
-                (instance, fault) -> {
-                  bounds.readAnswered(group);
-                  results.read(operation, instance, fault);
-                });
+            .whenComplete((instance, fault) -> {
+              bounds.readAnswered(group);
+              results.read(operation, instance, fault);
+            });
     host.process().called(group);
     return operation;
   }
@@ -264,12 +262,11 @@ public final class Clients {
     List<MembershipChange> steps = steps(random, seen);
     boolean asked =
         operations.all().stream()
-            .anyMatch(
-                each ->
-                    each.process == host.process()
-                        && each.group == group
-                        && each.status == null
-                        && each.steps.equals(steps));
+            .anyMatch(each ->
+                each.process == host.process()
+                    && each.group == group
+                    && each.status == null
+                    && each.steps.equals(steps));
     // If two equal changes waited, their results could not be told apart.
     if (!steps.isEmpty() && !asked) {
       Operation operation = operations.add(Operation.Kind.CHANGE, host.process(), group, 0);

@@ -71,11 +71,10 @@ final class Conversation {
     scheduler.after(
         random.nextLong(random.nextBoolean() ? SHORT_PAUSE_NANOS : LONG_PAUSE_NANOS),
         () ->
-            host.call(
-                () -> {
-                  if (host.process() == process && !agenda.hasStopped()) {
-                    propose.run();
-                  }
-                }));
+            host.call(() -> {
+              if (host.process() == process && !agenda.hasStopped()) {
+                propose.run();
+              }
+            }));
   }
 }

@@ -153,15 +153,14 @@ public final class Operator {
             .control()
             .local()
             .removeGroup(id)
-            .thenRun(
-                () -> {
-                  figures.count("groups removed");
-                  host.groups().remove(id);
-                  group.observed(host).removed();
-                  if (again && process.isOpen() && !swarm.isWitness(host.id())) {
-                    createRemoved(process, id);
-                  }
-                });
+            .thenRun(() -> {
+              figures.count("groups removed");
+              host.groups().remove(id);
+              group.observed(host).removed();
+              if (again && process.isOpen() && !swarm.isWitness(host.id())) {
+                createRemoved(process, id);
+              }
+            });
     // The node may be killed before the removal is complete.
     scheduler.after(RETRY_NANOS, () -> removeAt(host, group, again));
   }
@@ -173,17 +172,16 @@ public final class Operator {
             .api()
             .control()
             .createGroup(options.apply(process, group))
-            .whenComplete(
-                (nothing, fault) -> {
-                  if (!(fault instanceof NodeException)) {
-                    judge.fail(
-                        "a removed group stays removed",
-                        "group %d at node %d was created again: %s",
-                        group,
-                        process.host().id(),
-                        fault);
-                  }
-                  figures.count("groups refused since they were removed");
-                });
+            .whenComplete((nothing, fault) -> {
+              if (!(fault instanceof NodeException)) {
+                judge.fail(
+                    "a removed group stays removed",
+                    "group %d at node %d was created again: %s",
+                    group,
+                    process.host().id(),
+                    fault);
+              }
+              figures.count("groups refused since they were removed");
+            });
   }
 }

@@ -72,24 +72,23 @@ public final class Questions {
     var unused =
         Script.node(host)
             .query(key.group(), Payload.carrying(0, question), consistency)
-            .thenAccept(
-                answer -> {
-                  script.fabric.figures().count(Experiment.QUERIES);
-                  long seen = ByteBuffer.wrap(answer).getLong();
-                  if (seen < required) {
-                    script
-                        .fabric
-                        .judge()
-                        .fail(
-                            "linearizable reads",
-                            "group %d, node %d: a query with %s sees instance %d, and began after"
-                                + " %d",
-                            key.group(),
-                            host.id(),
-                            consistency,
-                            seen,
-                            required);
-                  }
-                });
+            .thenAccept(answer -> {
+              script.fabric.figures().count(Experiment.QUERIES);
+              long seen = ByteBuffer.wrap(answer).getLong();
+              if (seen < required) {
+                script
+                    .fabric
+                    .judge()
+                    .fail(
+                        "linearizable reads",
+                        "group %d, node %d: a query with %s sees instance %d, and began after"
+                            + " %d",
+                        key.group(),
+                        host.id(),
+                        consistency,
+                        seen,
+                        required);
+              }
+            });
   }
 }

@@ -301,11 +301,10 @@ public final class RoutedClients {
     var unused =
         result
             .thenAccept(callback::done)
-            .exceptionally(
-                fault -> {
-                  judge.fail("no task throws", "the result of a proposal: %s", fault);
-                  return null;
-                });
+            .exceptionally(fault -> {
+              judge.fail("no task throws", "the result of a proposal: %s", fault);
+              return null;
+            });
   }
 
   /** Lets values be executed one after the other, and checks that a query sees all executions. */
@@ -343,23 +342,22 @@ public final class RoutedClients {
         process
             .api()
             .query(group, new byte[0], consistency)
-            .whenComplete(
-                (answer, failure) -> {
-                  asking.remove(process);
-                  figures.count(failure == null ? "query: OK" : "query: failed");
-                  int count = failure == null ? ByteBuffer.wrap(answer).getInt() : -1;
-                  if (failure == null && (count < least || count > history.executions())) {
-                    judge.fail(
-                        "no read misses a value",
-                        "group %d, host %d: a query with %s sees %d executions, and began after %d",
-                        group,
-                        host.id(),
-                        consistency,
-                        count,
-                        least);
-                  }
-                  answered.accept(count);
-                });
+            .whenComplete((answer, failure) -> {
+              asking.remove(process);
+              figures.count(failure == null ? "query: OK" : "query: failed");
+              int count = failure == null ? ByteBuffer.wrap(answer).getInt() : -1;
+              if (failure == null && (count < least || count > history.executions())) {
+                judge.fail(
+                    "no read misses a value",
+                    "group %d, host %d: a query with %s sees %d executions, and began after %d",
+                    group,
+                    host.id(),
+                    consistency,
+                    count,
+                    least);
+              }
+              answered.accept(count);
+            });
   }
 
   /** Describes a request of a running process that has no result; null if there is none. */

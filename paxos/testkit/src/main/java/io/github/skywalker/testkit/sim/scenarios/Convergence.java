@@ -82,10 +82,9 @@ final class Convergence {
     return oracle.groups().stream()
         .filter(GroupOracle::isActive)
         .map(GroupOracle::chosen)
-        .flatMap(
-            log ->
-                Stream.of(log.version(), log.versionAfter(Math.max(0, log.size() - 1)))
-                    .map(log::members))
+        .flatMap(log ->
+            Stream.of(log.version(), log.versionAfter(Math.max(0, log.size() - 1)))
+                .map(log::members))
         .anyMatch(
             members -> 2 * members.stream().filter(survivors::contains).count() <= members.size());
   }
@@ -241,40 +240,32 @@ final class Convergence {
         .group(group.id)
         .chosen()
         .memberships()
-        .forEach(
-            (version, members) -> {
-              // A group shrinks if an ephemeral member closes, and no node can replace it.
-              if (members.size() < group.leastReplicas
-                  && !script.swarm.has(Feature.EPHEMERAL_NODES)) {
-                script
-                    .fabric
-                    .judge()
-                    .fail(
-                        "a move keeps the number of replicas",
-                        "group %d had only %s in version %d",
-                        group.id,
-                        members,
-                        version);
-              }
-            });
+        .forEach((version, members) -> {
+          // A group shrinks if an ephemeral member closes, and no node can replace it.
+          if (members.size() < group.leastReplicas && !script.swarm.has(Feature.EPHEMERAL_NODES)) {
+            script
+                .fabric
+                .judge()
+                .fail(
+                    "a move keeps the number of replicas",
+                    "group %d had only %s in version %d",
+                    group.id,
+                    members,
+                    version);
+          }
+        });
     for (Host host : running()) {
       ProposeResult[] last = new ProposeResult[1];
-      script.await(
-          () -> {
-            // A jump of the group's time can end the session of the first attempt.
-            if (!isOk(last[0]) && clients.unanswered() == null) {
-              clients.propose(host, group.id, 0, result -> last[0] = result);
-              clients.query(host, group.id, ReadConsistency.LINEARIZABLE, count -> {});
-            }
-            return isOk(last[0]) && clients.unanswered() == null
-                ? null
-                : "a proposal of host "
-                    + host.id()
-                    + " in group "
-                    + group.id
-                    + "; it got "
-                    + last[0];
-          });
+      script.await(() -> {
+        // A jump of the group's time can end the session of the first attempt.
+        if (!isOk(last[0]) && clients.unanswered() == null) {
+          clients.propose(host, group.id, 0, result -> last[0] = result);
+          clients.query(host, group.id, ReadConsistency.LINEARIZABLE, count -> {});
+        }
+        return isOk(last[0]) && clients.unanswered() == null
+            ? null
+            : "a proposal of host " + host.id() + " in group " + group.id + "; it got " + last[0];
+      });
     }
   }
 
@@ -314,11 +305,10 @@ final class Convergence {
   void awaitSilence() {
     IdleGroups idle = script.fabric.idleGroups();
     idle.watch((node, group) -> true);
-    script.await(
-        () ->
-            idle.silentNanos() > 2 * script.swarm.leaseNanos
-                ? null
-                : "silence, after " + idle.lastActivity());
+    script.await(() ->
+        idle.silentNanos() > 2 * script.swarm.leaseNanos
+            ? null
+            : "silence, after " + idle.lastActivity());
     idle.watch((node, group) -> false);
   }
 
@@ -327,24 +317,23 @@ final class Convergence {
     group
         .chosen()
         .memberships()
-        .forEach(
-            (version, members) -> {
-              long witnesses = members.stream().filter(managed::wasWitness).count();
-              if (witnesses > 0) {
-                script.fabric.figures().count("memberships with witnesses");
-              }
-              if (!Evenness.mayHave(members.size(), witnesses)) {
-                script
-                    .fabric
-                    .judge()
-                    .fail(
-                        "enough full members",
-                        "group %d has %d witnesses among %s in version %d",
-                        group.group(),
-                        witnesses,
-                        members,
-                        version);
-              }
-            });
+        .forEach((version, members) -> {
+          long witnesses = members.stream().filter(managed::wasWitness).count();
+          if (witnesses > 0) {
+            script.fabric.figures().count("memberships with witnesses");
+          }
+          if (!Evenness.mayHave(members.size(), witnesses)) {
+            script
+                .fabric
+                .judge()
+                .fail(
+                    "enough full members",
+                    "group %d has %d witnesses among %s in version %d",
+                    group.group(),
+                    witnesses,
+                    members,
+                    version);
+          }
+        });
   }
 }

@@ -125,11 +125,10 @@ final class LivenessPhase {
     return oracle.groups().stream()
         .filter(group -> !group.isActive())
         .map(GroupOracle::group)
-        .anyMatch(
-            group ->
-                core.stream()
-                    .filter(host -> host.process().api().groups().contains(group))
-                    .anyMatch(host -> !isMember(host, group)));
+        .anyMatch(group ->
+            core.stream()
+                .filter(host -> host.process().api().groups().contains(group))
+                .anyMatch(host -> !isMember(host, group)));
   }
 
   /** The groups that exist and are not being removed. */
@@ -250,11 +249,10 @@ final class LivenessPhase {
     trace.line(0, "only nodes %s continue", core.stream().map(Host::id).toList());
     for (Host host : hosts) {
       if (!core.contains(host)) {
-        core.forEach(
-            other -> {
-              fabric.conditions().cut(host.id(), other.id());
-              fabric.conditions().cut(other.id(), host.id());
-            });
+        core.forEach(other -> {
+          fabric.conditions().cut(host.id(), other.id());
+          fabric.conditions().cut(other.id(), host.id());
+        });
       }
     }
     for (Host host : core) {

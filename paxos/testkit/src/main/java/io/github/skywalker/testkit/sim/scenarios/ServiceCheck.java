@@ -62,14 +62,13 @@ final class ServiceCheck {
     script.fabric.figures().count("checks of the service in an outage");
     script.await(() -> connected.stream().anyMatch(this::isReadyFullNode) ? null : SERVES);
     for (Host host : running) {
-      script.await(
-          () ->
-              host.isOpen()
-                      && !host.isPaused()
-                      && isReady(host)
-                      && memberships(host).anyMatch(members -> isCutOff(host, members))
-                  ? TELLS + ": host " + host.id()
-                  : null);
+      script.await(() ->
+          host.isOpen()
+                  && !host.isPaused()
+                  && isReady(host)
+                  && memberships(host).anyMatch(members -> isCutOff(host, members))
+              ? TELLS + ": host " + host.id()
+              : null);
     }
   }
 
@@ -90,9 +89,8 @@ final class ServiceCheck {
   /** A node is ready without the catalog. */
   private static Stream<GroupReport> ownGroups(Host host) {
     return reports(host)
-        .filter(
-            report ->
-                report.group() != Catalog.GROUP && report.membership().contains(host.nodeId()));
+        .filter(report ->
+            report.group() != Catalog.GROUP && report.membership().contains(host.nodeId()));
   }
 
   private static Stream<Membership> memberships(Host host) {
@@ -102,21 +100,19 @@ final class ServiceCheck {
   private boolean isCutOff(Host host, Membership members) {
     return members.majority() > 1
         && running.stream()
-            .allMatch(
-                other ->
-                    other == host
-                        || !members.contains(other.nodeId())
-                        || links.isCut(host.id(), other.id()));
+            .allMatch(other ->
+                other == host
+                    || !members.contains(other.nodeId())
+                    || links.isCut(host.id(), other.id()));
   }
 
   private boolean hasMajority(Membership members) {
     List<Host> hosts = running.stream().filter(host -> members.contains(host.nodeId())).toList();
     return hosts.stream()
         .filter(master -> !master.isWitness())
-        .anyMatch(
-            master ->
-                hosts.stream().filter(host -> !links.isCut(master.id(), host.id())).count()
-                    >= members.majority());
+        .anyMatch(master ->
+            hosts.stream().filter(host -> !links.isCut(master.id(), host.id())).count()
+                >= members.majority());
   }
 
   private static boolean isReady(Host host) {

@@ -85,9 +85,8 @@ public final class Shrinker {
             runCount));
     smallest
         .acts()
-        .forEach(
-            (act, note) ->
-                lines.add(String.format(Locale.ROOT, "%s %d: %s", act.name(), act.number(), note)));
+        .forEach((act, note) ->
+            lines.add(String.format(Locale.ROOT, "%s %d: %s", act.name(), act.number(), note)));
     lines.add("breaks " + smallest.result().failure());
     return new Shrunk(reduction, lines, runCount);
   }

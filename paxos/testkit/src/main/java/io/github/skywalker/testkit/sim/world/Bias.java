@@ -76,12 +76,11 @@ public final class Bias {
   /** Draws the kinds of faults of a run. */
   EnumSet<Fault> faults(Draws draws) {
     EnumSet<Fault> faults = EnumSet.noneOf(Fault.class);
-    odds.forEach(
-        (fault, odd) -> {
-          if (draws.of("swarm, fault " + fault).nextDouble() < odd) {
-            faults.add(fault);
-          }
-        });
+    odds.forEach((fault, odd) -> {
+      if (draws.of("swarm, fault " + fault).nextDouble() < odd) {
+        faults.add(fault);
+      }
+    });
     return faults;
   }
 

@@ -42,9 +42,8 @@ public final class Exclusions {
     }
     figures.count("processes excluded: " + kind);
     Set<Integer> haltedBefore = new TreeSet<>(process.api().groups());
-    haltedBefore.removeIf(
-        group ->
-            LocalReplica.of(process.api(), group).report().phase() != GroupReport.Phase.HALTED);
+    haltedBefore.removeIf(group ->
+        LocalReplica.of(process.api(), group).report().phase() != GroupReport.Phase.HALTED);
     long delay = process.host().swarm().leaseNanos;
     // Two timers follow each other, because the process may be paused when the first one expires.
     process.after(delay, () -> process.after(delay, () -> check(process, kind, haltedBefore)));

@@ -36,9 +36,8 @@ public final class Figures {
   /** Formats the counts as a table with two columns. */
   public String table() {
     StringBuilder table = new StringBuilder();
-    counts.forEach(
-        (what, many) ->
-            table.append(String.format(java.util.Locale.ROOT, "  %-44s %,16d%n", what, many)));
+    counts.forEach((what, many) ->
+        table.append(String.format(java.util.Locale.ROOT, "  %-44s %,16d%n", what, many)));
     return table.toString();
   }
 }

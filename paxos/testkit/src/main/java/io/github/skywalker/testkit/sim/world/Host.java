@@ -512,12 +512,11 @@ public final class Host {
       caller.run();
     } else if (paused && process.isOpen() && callers.size() < MAX_CALLERS) {
       SimProcess called = process;
-      callers.add(
-          () -> {
-            if (process == called) {
-              call(caller);
-            }
-          });
+      callers.add(() -> {
+        if (process == called) {
+          call(caller);
+        }
+      });
     }
   }
 
@@ -554,12 +553,11 @@ public final class Host {
   /** Runs a task of a process now, or when the process resumes. */
   void whenAwake(SimProcess of, Runnable task) {
     if (paused) {
-      parked.add(
-          () -> {
-            if (of.isAlive()) {
-              whenAwake(of, task);
-            }
-          });
+      parked.add(() -> {
+        if (of.isAlive()) {
+          whenAwake(of, task);
+        }
+      });
     } else {
       task.run();
     }

@@ -121,16 +121,15 @@ public final class Script {
   public <T> Optional<T> call(String what, Supplier<CompletableFuture<T>> call) {
     List<CompletableFuture<T>> last = new ArrayList<>(List.of(call.get()));
     String[] failure = {"no result"};
-    await(
-        () -> {
-          if (last.get(0).isCompletedExceptionally()) {
-            failure[0] = last.get(0).handle((none, why) -> String.valueOf(why)).join();
-            last.set(0, call.get());
-          } else if (last.get(0).isDone()) {
-            return null;
-          }
-          return what + ": " + failure[0];
-        });
+    await(() -> {
+      if (last.get(0).isCompletedExceptionally()) {
+        failure[0] = last.get(0).handle((none, why) -> String.valueOf(why)).join();
+        last.set(0, call.get());
+      } else if (last.get(0).isDone()) {
+        return null;
+      }
+      return what + ": " + failure[0];
+    });
     return hasFailed() ? Optional.empty() : Optional.ofNullable(last.get(0).join());
   }
 

@@ -322,13 +322,12 @@ public final class SimNetwork implements Network {
     }
     Peer asPeer = caller.peers.get(id());
     if (asPeer != null && asPeer.isMember) {
-      run(
-          () -> {
-            if (admission.dataIdOf(caller.id()).length == 0) {
-              fabric.exclusions().refused(process, RefusalKind.OTHER_DIRECTORY);
-            }
-            admission.otherDirectoryExpected(caller.id());
-          });
+      run(() -> {
+        if (admission.dataIdOf(caller.id()).length == 0) {
+          fabric.exclusions().refused(process, RefusalKind.OTHER_DIRECTORY);
+        }
+        admission.otherDirectoryExpected(caller.id());
+      });
     }
     return true;
   }
@@ -340,21 +339,20 @@ public final class SimNetwork implements Network {
     var unused =
         admission
             .admit(hello)
-            .whenComplete(
-                (verdict, fault) ->
-                    process.after(
-                        0,
-                        () -> {
-                          if (fault == null && !verdict.isAdmitted()) {
-                            fabric.figures().count("refused: " + verdict.kind());
-                            onRefusal.accept(this, refusal(verdict));
-                          }
-                          boolean isAdmitted = fault == null && verdict.isAdmitted();
-                          if (isAdmitted) {
-                            fabric.starts().admitted(this, other.id(), hello.getStart(), reported);
-                          }
-                          answer.accept(isAdmitted);
-                        }));
+            .whenComplete((verdict, fault) ->
+                process.after(
+                    0,
+                    () -> {
+                      if (fault == null && !verdict.isAdmitted()) {
+                        fabric.figures().count("refused: " + verdict.kind());
+                        onRefusal.accept(this, refusal(verdict));
+                      }
+                      boolean isAdmitted = fault == null && verdict.isAdmitted();
+                      if (isAdmitted) {
+                        fabric.starts().admitted(this, other.id(), hello.getStart(), reported);
+                      }
+                      answer.accept(isAdmitted);
+                    }));
   }
 
   /** The greeting of this node to another one. */
@@ -509,12 +507,11 @@ public final class SimNetwork implements Network {
     if (message.hasClusterNews()) {
       fabric.figures().count("newest memberships told");
     }
-    run(
-        () -> {
-          requests.received(from.id(), message);
-          fabric.starts().reported(this, from.id(), message.getHeartbeat().getSyncedBatch());
-          process.receive(message, () -> receiver.received(from.id(), from.boot, message));
-        });
+    run(() -> {
+      requests.received(from.id(), message);
+      fabric.starts().reported(this, from.id(), message.getHeartbeat().getSyncedBatch());
+      process.receive(message, () -> receiver.received(from.id(), from.boot, message));
+    });
   }
 
   /**
@@ -522,11 +519,10 @@ public final class SimNetwork implements Network {
    * the network is closed.
    */
   public void run(Runnable task) {
-    process.soon(
-        () -> {
-          if (!closed) {
-            process.run("network", task);
-          }
-        });
+    process.soon(() -> {
+      if (!closed) {
+        process.run("network", task);
+      }
+    });
   }
 }

@@ -34,13 +34,11 @@ final class SimVisit {
       fail();
       return;
     }
-    there.run(
-        () -> {
-          there.visitors().visited(card);
-          NodeCard theirs = there.visitors().card();
-          fabric.hop(
-              toHost, from.host(), () -> from.run(() -> answer.complete(theirs)), this::fail);
-        });
+    there.run(() -> {
+      there.visitors().visited(card);
+      NodeCard theirs = there.visitors().card();
+      fabric.hop(toHost, from.host(), () -> from.run(() -> answer.complete(theirs)), this::fail);
+    });
   }
 
   private void fail() {

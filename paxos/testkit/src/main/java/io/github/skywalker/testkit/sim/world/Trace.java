@@ -84,11 +84,10 @@ public final class Trace {
   /** The last lines of each timeline. */
   public String timelines() {
     StringBuilder text = new StringBuilder();
-    lines.forEach(
-        (node, own) -> {
-          text.append(node == 0 ? "\n  the world\n" : "\n  node " + node + "\n");
-          own.forEach(line -> text.append("    ").append(line).append('\n'));
-        });
+    lines.forEach((node, own) -> {
+      text.append(node == 0 ? "\n  the world\n" : "\n  node " + node + "\n");
+      own.forEach(line -> text.append("    ").append(line).append('\n'));
+    });
     return text.toString();
   }
 }

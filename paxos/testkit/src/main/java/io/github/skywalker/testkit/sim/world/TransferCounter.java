@@ -42,16 +42,15 @@ public final class TransferCounter {
   void ended(int node) {
     transfers
         .entrySet()
-        .removeIf(
-            each -> {
-              boolean sends = senders.get(each.getKey()) == node;
-              boolean receives = each.getValue().node == node;
-              if (receives) {
-                figures.count("checkpoint transfers cut at the receiver");
-              } else if (sends) {
-                figures.count("checkpoint transfers cut at the sender");
-              }
-              return receives;
-            });
+        .removeIf(each -> {
+          boolean sends = senders.get(each.getKey()) == node;
+          boolean receives = each.getValue().node == node;
+          if (receives) {
+            figures.count("checkpoint transfers cut at the receiver");
+          } else if (sends) {
+            figures.count("checkpoint transfers cut at the sender");
+          }
+          return receives;
+        });
   }
 }

@@ -126,10 +126,9 @@ public final class CheckedMirror implements Mirror {
     boolean isEqual =
         copy.rows.size() == KEYS.size()
             && copy.rows.entrySet().stream()
-                .allMatch(
-                    row ->
-                        row.getValue() <= number
-                            && firstLacked(group, row.getKey(), row.getValue()) > number);
+                .allMatch(row ->
+                    row.getValue() <= number
+                        && firstLacked(group, row.getKey(), row.getValue()) > number);
     if (!isEqual) {
       bookings.judge.fail(
           EXACT, "%s has the rows %s of %s at %s", description, copy.rows, group, position);

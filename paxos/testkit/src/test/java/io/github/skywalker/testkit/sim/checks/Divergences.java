@@ -226,19 +226,18 @@ public final class Divergences {
     var unused =
         Script.node(host)
             .query(group, QUESTION.getBytes(US_ASCII), ReadConsistency.LINEARIZABLE)
-            .thenAccept(
-                answer -> {
-                  script.fabric.figures().count("queries after a decision");
-                  if (answer[0] != 0 && corrected.contains(group)) {
-                    script
-                        .fabric
-                        .judge()
-                        .fail(
-                            "a decision holds for every replica",
-                            "group %d: host %d answers from the wrong state",
-                            group,
-                            host.id());
-                  }
-                });
+            .thenAccept(answer -> {
+              script.fabric.figures().count("queries after a decision");
+              if (answer[0] != 0 && corrected.contains(group)) {
+                script
+                    .fabric
+                    .judge()
+                    .fail(
+                        "a decision holds for every replica",
+                        "group %d: host %d answers from the wrong state",
+                        group,
+                        host.id());
+              }
+            });
   }
 }

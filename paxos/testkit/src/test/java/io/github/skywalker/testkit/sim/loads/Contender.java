@@ -94,11 +94,10 @@ public final class Contender {
         coordination
             .map()
             .put(LIVING + name, "", Expiry.WITH_LEASE)
-            .exceptionally(
-                failure -> {
-                  process.schedule(leaseNanos / 4, this::announce);
-                  return 0L;
-                });
+            .exceptionally(failure -> {
+              process.schedule(leaseNanos / 4, this::announce);
+              return 0L;
+            });
   }
 
   public Optional<Hold> leadership() {
@@ -135,14 +134,13 @@ public final class Contender {
             runningLoads++;
             var unused =
                 load.get()
-                    .whenComplete(
-                        (none, failure) -> {
-                          runningLoads--;
-                          if (failure != null) {
-                            failed(failure);
-                          }
-                          repeat(maxPauseNanos, load);
-                        });
+                    .whenComplete((none, failure) -> {
+                      runningLoads--;
+                      if (failure != null) {
+                        failed(failure);
+                      }
+                      repeat(maxPauseNanos, load);
+                    });
           }
         });
   }
@@ -204,19 +202,16 @@ public final class Contender {
     SharedMap map = coordination.map();
     long before = counter.known;
     return map.get(COUNTER)
-        .thenCompose(
-            entry -> {
-              long value = valueOf(entry);
-              if (value < before) {
-                fabric
-                    .judge()
-                    .fail("linearizable map", "%s reads %d after %d", name, value, before);
-              }
-              counter.known = Math.max(counter.known, value);
-              long version = entry.map(SharedMap.Entry::version).orElse(SharedMap.ABSENT);
-              return map.compareAndSet(COUNTER, version, Long.toString(value + 1))
-                  .thenAccept(isSet -> incremented(isSet, value + 1));
-            });
+        .thenCompose(entry -> {
+          long value = valueOf(entry);
+          if (value < before) {
+            fabric.judge().fail("linearizable map", "%s reads %d after %d", name, value, before);
+          }
+          counter.known = Math.max(counter.known, value);
+          long version = entry.map(SharedMap.Entry::version).orElse(SharedMap.ABSENT);
+          return map.compareAndSet(COUNTER, version, Long.toString(value + 1))
+              .thenAccept(isSet -> incremented(isSet, value + 1));
+        });
   }
 
   private void incremented(boolean isSet, long value) {

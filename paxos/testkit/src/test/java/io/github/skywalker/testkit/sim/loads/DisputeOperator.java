@@ -221,9 +221,8 @@ public final class DisputeOperator {
             .api()
             .control()
             .dispute(group)
-            .handle(
-                (dispute, failure) ->
-                    failure == null && dispute.filter(divergences::isShownBy).isPresent())
+            .handle((dispute, failure) ->
+                failure == null && dispute.filter(divergences::isShownBy).isPresent())
             .thenAccept(isShown -> process.after(0, () -> choose(process, report, isShown)));
   }
 
@@ -295,26 +294,25 @@ public final class DisputeOperator {
         Script.node(host)
             .control()
             .resolveDispute(group, named)
-            .whenComplete(
-                (result, failure) -> {
-                  Status status = failure == null ? result.status() : Status.UNAVAILABLE;
-                  script.fabric.figures().count("decision: " + status);
-                  script
-                      .fabric
-                      .trace()
-                      .event(
-                          host.id(),
-                          "[%d] names node %d: %s",
-                          group,
-                          named,
-                          failure == null ? result : failure);
-                  if (status == Status.OK) {
-                    decidedAt.put(group, script.fabric.scheduler().now());
-                    hasNamed.run();
-                  } else if (failure == null && result.detail().contains("no member has the log")) {
-                    giveUpRightState(group);
-                  }
-                  then.accept(status);
-                });
+            .whenComplete((result, failure) -> {
+              Status status = failure == null ? result.status() : Status.UNAVAILABLE;
+              script.fabric.figures().count("decision: " + status);
+              script
+                  .fabric
+                  .trace()
+                  .event(
+                      host.id(),
+                      "[%d] names node %d: %s",
+                      group,
+                      named,
+                      failure == null ? result : failure);
+              if (status == Status.OK) {
+                decidedAt.put(group, script.fabric.scheduler().now());
+                hasNamed.run();
+              } else if (failure == null && result.detail().contains("no member has the log")) {
+                giveUpRightState(group);
+              }
+              then.accept(status);
+            });
   }
 }

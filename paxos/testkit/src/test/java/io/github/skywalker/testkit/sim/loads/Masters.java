@@ -36,12 +36,11 @@ public final class Masters {
   /** The newest master of each group that any node knows. */
   public List<Master> all() {
     return groups()
-        .mapToObj(
-            group ->
-                script.hosts.stream()
-                    .filter(host -> Script.node(host).groups().contains(group))
-                    .flatMap(host -> LocalReplica.of(Script.node(host), group).master().stream())
-                    .max(Comparator.comparingLong(Master::version)))
+        .mapToObj(group ->
+            script.hosts.stream()
+                .filter(host -> Script.node(host).groups().contains(group))
+                .flatMap(host -> LocalReplica.of(Script.node(host), group).master().stream())
+                .max(Comparator.comparingLong(Master::version)))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -77,18 +76,17 @@ public final class Masters {
     AtomicInteger acknowledged = new AtomicInteger();
     Bounds bounds = host.process().bounds();
     groups()
-        .forEach(
-            group -> {
-              bounds.proposing(group, bytes);
-              Script.node(host)
-                  .propose(
-                      group,
-                      Payload.of(1, bytes),
-                      result -> {
-                        bounds.proposalAnswered(group, bytes);
-                        acknowledged.addAndGet(result.status() == Status.OK ? 1 : 0);
-                      });
-            });
+        .forEach(group -> {
+          bounds.proposing(group, bytes);
+          Script.node(host)
+              .propose(
+                  group,
+                  Payload.of(1, bytes),
+                  result -> {
+                    bounds.proposalAnswered(group, bytes);
+                    acknowledged.addAndGet(result.status() == Status.OK ? 1 : 0);
+                  });
+        });
     return acknowledged;
   }
 }

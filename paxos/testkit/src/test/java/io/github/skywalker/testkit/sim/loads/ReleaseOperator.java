@@ -342,27 +342,23 @@ public final class ReleaseOperator {
     var unused =
         action
             .apply(process.api().control())
-            .whenComplete(
-                (result, failure) -> {
-                  calls.remove(call);
-                  Object status = result instanceof ControlResult told ? told.status() : "OK";
-                  script
-                      .fabric
-                      .figures()
-                      .count(name + ": " + (failure == null ? status : "failed"));
-                  script
-                      .fabric
-                      .trace()
-                      .line(
-                          host.id(),
-                          "[%d] %s: %s",
-                          call.group,
-                          name,
-                          failure == null ? result : failure);
-                  if (failure == null) {
-                    process.after(0, () -> then.accept(result));
-                  }
-                });
+            .whenComplete((result, failure) -> {
+              calls.remove(call);
+              Object status = result instanceof ControlResult told ? told.status() : "OK";
+              script.fabric.figures().count(name + ": " + (failure == null ? status : "failed"));
+              script
+                  .fabric
+                  .trace()
+                  .line(
+                      host.id(),
+                      "[%d] %s: %s",
+                      call.group,
+                      name,
+                      failure == null ? result : failure);
+              if (failure == null) {
+                process.after(0, () -> then.accept(result));
+              }
+            });
   }
 
   /**

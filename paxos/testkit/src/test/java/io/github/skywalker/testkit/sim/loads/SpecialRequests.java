@@ -170,14 +170,13 @@ public final class SpecialRequests {
       var unused =
           client
               .propose(group.name, Payload.of(number, 0))
-              .thenAccept(
-                  result -> {
-                    clients.history(group.id).answered(number, result, false);
-                    if (--waiting[0] == 0) {
-                      client.end();
-                      countIfOk(Feature.SESSIONS, result);
-                    }
-                  });
+              .thenAccept(result -> {
+                clients.history(group.id).answered(number, result, false);
+                if (--waiting[0] == 0) {
+                  client.end();
+                  countIfOk(Feature.SESSIONS, result);
+                }
+              });
     }
   }
 

@@ -192,25 +192,23 @@ public final class Subscribers {
         random.nextBoolean() ? ReadConsistency.LOCAL : ReadConsistency.LINEARIZABLE;
     var unused =
         feed.query(new byte[1], consistency)
-            .whenComplete(
-                (answer, failure) -> {
-                  script
-                      .fabric
-                      .figures()
-                      .count("query with a position: " + (failure == null ? "OK" : "failed"));
-                  if (failure == null && !agenda.hasStopped()) {
-                    int contained = ByteBuffer.wrap(answer.value()).getInt();
-                    home.caller.accept(
-                        () ->
-                            listen(
-                                random,
-                                home,
-                                group,
-                                "after an answer with " + contained + " bookings",
-                                feed.after(answer.position()),
-                                (name, number) -> number == contained));
-                  }
-                });
+            .whenComplete((answer, failure) -> {
+              script
+                  .fabric
+                  .figures()
+                  .count("query with a position: " + (failure == null ? "OK" : "failed"));
+              if (failure == null && !agenda.hasStopped()) {
+                int contained = ByteBuffer.wrap(answer.value()).getInt();
+                home.caller.accept(() ->
+                    listen(
+                        random,
+                        home,
+                        group,
+                        "after an answer with " + contained + " bookings",
+                        feed.after(answer.position()),
+                        (name, number) -> number == contained));
+              }
+            });
   }
 
   /** Lets the consumer begin in a group whose first events are deleted. */
@@ -219,9 +217,8 @@ public final class Subscribers {
         home.feeds
             .group(group)
             .status()
-            .thenAccept(
-                status ->
-                    home.caller.accept(() -> new OfConsumer(home).reached(group, status.oldest())));
+            .thenAccept(status ->
+                home.caller.accept(() -> new OfConsumer(home).reached(group, status.oldest())));
   }
 
   /** Commits the positions of a subscription, one call at a time. */
@@ -258,21 +255,17 @@ public final class Subscribers {
           home.feeds
               .group(group)
               .commit(CONSUMER, position)
-              .whenComplete(
-                  (none, failure) -> {
-                    isCommitting = false;
-                    script
-                        .fabric
-                        .figures()
-                        .count(failure == null ? "commit: OK" : "commit: failed");
-                    if (failure == null) {
-                      committed.merge(group, position.number(), Math::max);
-                      if (!CheckedListener.exceed(
-                          bookings.of(group), position.number(), options.keptBytes())) {
-                        holding.add(group);
-                      }
-                    }
-                  });
+              .whenComplete((none, failure) -> {
+                isCommitting = false;
+                script.fabric.figures().count(failure == null ? "commit: OK" : "commit: failed");
+                if (failure == null) {
+                  committed.merge(group, position.number(), Math::max);
+                  if (!CheckedListener.exceed(
+                      bookings.of(group), position.number(), options.keptBytes())) {
+                    holding.add(group);
+                  }
+                }
+              });
     }
   }
 
@@ -303,16 +296,15 @@ public final class Subscribers {
     var unused =
         subscription
             .ended()
-            .whenComplete(
-                (none, failure) -> {
-                  if (failure != null && home.isOpen.getAsBoolean()) {
-                    Throwable cause =
-                        failure instanceof CompletionException
-                            ? Objects.requireNonNull(failure.getCause())
-                            : failure;
-                    home.caller.accept(() -> listener.failed(cause, options.keptBytes()));
-                  }
-                });
+            .whenComplete((none, failure) -> {
+              if (failure != null && home.isOpen.getAsBoolean()) {
+                Throwable cause =
+                    failure instanceof CompletionException
+                        ? Objects.requireNonNull(failure.getCause())
+                        : failure;
+                home.caller.accept(() -> listener.failed(cause, options.keptBytes()));
+              }
+            });
   }
 
   private Executor executorOn(Home home, SplittableRandom random) {
@@ -348,12 +340,11 @@ public final class Subscribers {
     var unused =
         subscription
             .ended()
-            .whenComplete(
-                (none, failure) -> {
-                  if (failure != null && home.isOpen.getAsBoolean()) {
-                    script.fabric.judge().fail("a mirror never ends", "%s: %s", mirror, failure);
-                  }
-                });
+            .whenComplete((none, failure) -> {
+              if (failure != null && home.isOpen.getAsBoolean()) {
+                script.fabric.judge().fail("a mirror never ends", "%s: %s", mirror, failure);
+              }
+            });
   }
 
   /** See {@link CheckedMirror#noteRestore}. */

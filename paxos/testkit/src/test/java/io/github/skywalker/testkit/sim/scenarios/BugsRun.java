@@ -156,13 +156,12 @@ final class BugsRun {
             .map(GroupReport::membership)
             .max(Comparator.comparingLong(each -> each.version()));
     return script.hosts.stream()
-        .filter(
-            host ->
-                report(host)
-                        .filter(its -> its.membership().contains(host.nodeId()))
-                        .filter(matches)
-                        .isPresent()
-                    && newest.orElseThrow().contains(host.nodeId()))
+        .filter(host ->
+            report(host)
+                    .filter(its -> its.membership().contains(host.nodeId()))
+                    .filter(matches)
+                    .isPresent()
+                && newest.orElseThrow().contains(host.nodeId()))
         .toList();
   }
 
@@ -173,11 +172,10 @@ final class BugsRun {
   /** Returns the hosts whose replicas run, and have reached the present with a right state. */
   private List<Host> rightHosts() {
     return script.hosts.stream()
-        .filter(
-            host ->
-                report(host)
-                    .filter(its -> its.state() == State.SERVING || its.state() == State.DISPUTED)
-                    .isPresent())
+        .filter(host ->
+            report(host)
+                .filter(its -> its.state() == State.SERVING || its.state() == State.DISPUTED)
+                .isPresent())
         .filter(host -> states.runsRight(host, acknowledged))
         .toList();
   }
@@ -199,11 +197,10 @@ final class BugsRun {
     int subset = 1 + random.nextInt((1 << members.size()) - 1);
     List<Host> victims =
         script.hosts.stream()
-            .filter(
-                host ->
-                    members.contains(host)
-                        ? (subset >> members.indexOf(host) & 1) == 1
-                        : random.nextBoolean())
+            .filter(host ->
+                members.contains(host)
+                    ? (subset >> members.indexOf(host) & 1) == 1
+                    : random.nextBoolean())
             .toList();
     script
         .fabric
@@ -323,10 +320,9 @@ final class BugsRun {
         "skip",
         control
             .failedCommand(group)
-            .thenCompose(
-                failed ->
-                    control.skipCommand(
-                        group, failed.instance(), failed.commands().get(0).number(), Set.of())));
+            .thenCompose(failed ->
+                control.skipCommand(
+                    group, failed.instance(), failed.commands().get(0).number(), Set.of())));
   }
 
   /** The named state travels in a checkpoint, so a bug of the checkpoints is corrected first. */
@@ -361,12 +357,11 @@ final class BugsRun {
   private void call(Host host, String name, CompletableFuture<?> call) {
     note(host, "is the subject of: " + name);
     var unused =
-        call.whenComplete(
-            (result, failure) -> {
-              Object status = result instanceof ControlResult told ? told.status() : Status.OK;
-              script.fabric.figures().count(name + ": " + (failure == null ? status : "failed"));
-              note(host, name + ": " + (failure == null ? result : failure));
-            });
+        call.whenComplete((result, failure) -> {
+          Object status = result instanceof ControlResult told ? told.status() : Status.OK;
+          script.fabric.figures().count(name + ": " + (failure == null ? status : "failed"));
+          note(host, name + ": " + (failure == null ? result : failure));
+        });
   }
 
   private void note(Host host, String event) {

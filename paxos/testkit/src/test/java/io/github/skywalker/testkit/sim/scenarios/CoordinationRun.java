@@ -214,12 +214,11 @@ final class CoordinationRun {
         "watches that know the leader and the counter",
         () ->
             contenders.stream()
-                .allMatch(
-                    each ->
-                        each.watchedCount() >= counter.known()
-                            && each.watchedLeader()
-                                .map(Leader::process)
-                                .equals(leader().map(found -> found.name))));
+                .allMatch(each ->
+                    each.watchedCount() >= counter.known()
+                        && each.watchedLeader()
+                            .map(Leader::process)
+                            .equals(leader().map(found -> found.name))));
   }
 
   private void within(long nanos, String promise, BooleanSupplier condition) {

@@ -211,15 +211,14 @@ final class Deployments implements Orchestrator.Application {
   }
 
   private void wipeAll() {
-    faults.during(
-        () -> {
-          for (Host host : orchestrator.instances()) {
-            if (managed.mayLoseDisk(host)) {
-              orchestrator.restart(host, true);
-              count(Feature.WIPES);
-            }
-          }
-        });
+    faults.during(() -> {
+      for (Host host : orchestrator.instances()) {
+        if (managed.mayLoseDisk(host)) {
+          orchestrator.restart(host, true);
+          count(Feature.WIPES);
+        }
+      }
+    });
   }
 
   /** Nodes with fixed names only grow. A single instance bears no fault. */
@@ -338,12 +337,8 @@ final class Deployments implements Orchestrator.Application {
           ABSENT_LEASES,
           () ->
               divergences.holders(group, true).stream()
-                  .allMatch(
-                      host ->
-                          LocalReplica.of(Script.node(host), group)
-                              .report()
-                              .dispute()
-                              .isPresent()));
+                  .allMatch(host ->
+                      LocalReplica.of(Script.node(host), group).report().dispute().isPresent()));
     }
     divergences.holders(group, true).stream()
         .filter(orchestrator.instances()::contains)

@@ -206,9 +206,8 @@ final class FeedsRun {
     var unused =
         subscription
             .started()
-            .whenComplete(
-                (none, failure) ->
-                    reason.complete(failure instanceof FeedException end ? end.reason() : null));
+            .whenComplete((none, failure) ->
+                reason.complete(failure instanceof FeedException end ? end.reason() : null));
     script.await("the start of a consumer", reason::isDone);
     if (!script.hasFailed() && reason.join() != FeedException.Reason.HISTORY_CHANGED) {
       script
@@ -257,17 +256,14 @@ final class FeedsRun {
 
   /** Waits for the replies to some transfers, except those of deleted groups. */
   private void awaitReplies(Predicate<Booking> isAwaited) {
-    script.await(
-        () ->
-            bookings.audit().stream()
-                .filter(
-                    sent ->
-                        serving.keySet().stream()
-                            .anyMatch(name -> operator.idOf(name) == sent.group()))
-                .filter(isAwaited)
-                .findFirst()
-                .map(sent -> "the reply to " + sent)
-                .orElse(null));
+    script.await(() ->
+        bookings.audit().stream()
+            .filter(sent ->
+                serving.keySet().stream().anyMatch(name -> operator.idOf(name) == sent.group()))
+            .filter(isAwaited)
+            .findFirst()
+            .map(sent -> "the reply to " + sent)
+            .orElse(null));
   }
 
   private void awaitArrivals() {
@@ -296,10 +292,9 @@ final class FeedsRun {
         () ->
             script.hosts.stream()
                 .map(ManagedHosts::layout)
-                .allMatch(
-                    layout ->
-                        Evenness.flaw(layout) == null
-                            && layout.group(name).orElseThrow().replicas().size() == 2));
+                .allMatch(layout ->
+                    Evenness.flaw(layout) == null
+                        && layout.group(name).orElseThrow().replicas().size() == 2));
     script.call("the pause", () -> catalog().pauseMoves());
     Set<Integer> members = group.chosen().members(group.chosen().version());
     List<Host> holders =
@@ -326,11 +321,10 @@ final class FeedsRun {
             () ->
                 catalog()
                     .findGroup(name)
-                    .thenCompose(
-                        id ->
-                            id > former
-                                ? CompletableFuture.completedFuture(id)
-                                : catalog().recoverGroup(former)))
+                    .thenCompose(id ->
+                        id > former
+                            ? CompletableFuture.completedFuture(id)
+                            : catalog().recoverGroup(former)))
         .ifPresent(id -> all.put(name, id));
     lost.start();
     script.await(clients::unanswered); // Results have no order between the former and the new id.
@@ -425,14 +419,13 @@ final class FeedsRun {
             .group(name)
             .after(lost)
             .deliverOn(task -> script.fabric.scheduler().after(0, task))
-            .listen(
-                event ->
-                    judge.fail(
-                        CheckedListener.NO_GAP,
-                        "%s of %s follows the lost position %s",
-                        event.position(),
-                        name,
-                        lost))
+            .listen(event ->
+                judge.fail(
+                    CheckedListener.NO_GAP,
+                    "%s of %s follows the lost position %s",
+                    event.position(),
+                    name,
+                    lost))
             .ended();
     script.await("the end of a subscription after the lost position " + lost, ended::isDone);
     FeedException.Reason reason = null;

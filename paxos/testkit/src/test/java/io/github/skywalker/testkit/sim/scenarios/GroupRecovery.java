@@ -115,11 +115,10 @@ final class GroupRecovery {
             "the recovery of group " + former,
             () ->
                 findGroup(caller, former)
-                    .thenCompose(
-                        id ->
-                            id > former
-                                ? CompletableFuture.completedFuture(id)
-                                : catalog(caller).recoverGroup(former)))
+                    .thenCompose(id ->
+                        id > former
+                            ? CompletableFuture.completedFuture(id)
+                            : catalog(caller).recoverGroup(former)))
         .ifPresent(ids::add);
   }
 
@@ -134,18 +133,17 @@ final class GroupRecovery {
   private void crashDuringRecovery(Host chosen) {
     int former = id();
     int[] writesLeft = {1 + script.random.nextInt(4)};
-    chosen.onWrite(
-        () -> {
-          if (chosen.isOpen()
-              && !Script.node(chosen).groups().contains(former)
-              && --writesLeft[0] == 0) {
-            idAtCrash = catalog(chosen).layout().group(NAME).map(Layout.Group::id).orElse(0);
-            script
-                .fabric
-                .scheduler()
-                .after(script.random.nextLong(script.swarm.diskNanos), chosen::cutPower);
-          }
-        });
+    chosen.onWrite(() -> {
+      if (chosen.isOpen()
+          && !Script.node(chosen).groups().contains(former)
+          && --writesLeft[0] == 0) {
+        idAtCrash = catalog(chosen).layout().group(NAME).map(Layout.Group::id).orElse(0);
+        script
+            .fabric
+            .scheduler()
+            .after(script.random.nextLong(script.swarm.diskNanos), chosen::cutPower);
+      }
+    });
     recover(
         script.hosts.stream()
             .filter(host -> host != chosen && host.isUp())

@@ -94,14 +94,12 @@ final class LossesRun {
     }
     writeToAll(1);
     script.pass(script.swarm.timeoutNanos); // Masters are balanced, and groups no longer new.
-    script.fabric.lose(
-        (from, to, message) ->
-            to == victim.id()
-                ? isLost(from, message)
-                : message.hasLearn() && withoutValues.contains(message.getGroup()));
-    script.fabric.teach(
-        (from, to, message) ->
-            dropsNumbers && to == victim.nodeId() ? withoutNumbers(message) : message);
+    script.fabric.lose((from, to, message) ->
+        to == victim.id()
+            ? isLost(from, message)
+            : message.hasLearn() && withoutValues.contains(message.getGroup()));
+    script.fabric.teach((from, to, message) ->
+        dropsNumbers && to == victim.nodeId() ? withoutNumbers(message) : message);
   }
 
   private boolean isLost(int from, Envelope message) {

@@ -283,12 +283,11 @@ final class ManagedScript {
     return Script.node(host).health().problems().isEmpty()
         && layout.nodes().stream().filter(Layout.Host::isUp).count() == running().size()
         && layout.groups().stream()
-            .allMatch(
-                group ->
-                    group.replicas().size() == group.wantedReplicas()
-                        && !group.lacksReplicas()
-                        && group.move().isEmpty()
-                        && group.master() != 0);
+            .allMatch(group ->
+                group.replicas().size() == group.wantedReplicas()
+                    && !group.lacksReplicas()
+                    && group.move().isEmpty()
+                    && group.master() != 0);
   }
 
   /** Creates a group with one value, and returns its id. */
@@ -312,12 +311,11 @@ final class ManagedScript {
   static CompletableFuture<Void> propose(Host host, int group) {
     return Script.node(host)
         .propose(group, new byte[1])
-        .thenAccept(
-            result -> {
-              if (result.status() != Status.OK) {
-                throw new NodeException(result.status(), result.detail());
-              }
-            });
+        .thenAccept(result -> {
+          if (result.status() != Status.OK) {
+            throw new NodeException(result.status(), result.detail());
+          }
+        });
   }
 
   void write(Host host, int group) {

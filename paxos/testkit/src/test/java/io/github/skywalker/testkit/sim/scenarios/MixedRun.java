@@ -351,29 +351,28 @@ final class MixedRun {
   /** Repairs the replicas that have stopped, until no proposal waits that could stop them again. */
   private void repair() {
     long[] nextRepair = {0};
-    script.await(
-        () -> {
-          if (fabric.scheduler().now() >= nextRepair[0]) {
-            nextRepair[0] = fabric.scheduler().now() + swarm.leaseNanos / 4;
-            releaseOperator.repair(script.random);
-          }
-          if (convergence.hasLostMajority()) {
-            return null;
-          }
-          if (!script.hosts.stream().allMatch(Host::isOpen)) {
-            return "running nodes";
-          }
-          if (requests.isWaiting() || !releaseOperator.waitingCalls().isEmpty()) {
-            return "the results of requests with an id, and of " + releaseOperator.waitingCalls();
-          }
-          String unanswered = clients.unanswered();
-          return unanswered != null
-              ? unanswered
-              : releases.groups().stream()
-                  .map(releases::missingState)
-                  .filter(Objects::nonNull)
-                  .findFirst()
-                  .orElse(null);
-        });
+    script.await(() -> {
+      if (fabric.scheduler().now() >= nextRepair[0]) {
+        nextRepair[0] = fabric.scheduler().now() + swarm.leaseNanos / 4;
+        releaseOperator.repair(script.random);
+      }
+      if (convergence.hasLostMajority()) {
+        return null;
+      }
+      if (!script.hosts.stream().allMatch(Host::isOpen)) {
+        return "running nodes";
+      }
+      if (requests.isWaiting() || !releaseOperator.waitingCalls().isEmpty()) {
+        return "the results of requests with an id, and of " + releaseOperator.waitingCalls();
+      }
+      String unanswered = clients.unanswered();
+      return unanswered != null
+          ? unanswered
+          : releases.groups().stream()
+              .map(releases::missingState)
+              .filter(Objects::nonNull)
+              .findFirst()
+              .orElse(null);
+    });
   }
 }

@@ -276,14 +276,13 @@ final class Orchestrator {
         process
             .closing()
             .close()
-            .thenRun(
-                () ->
-                    scheduler.after(
-                        0,
-                        () -> {
-                          host.closed(process);
-                          ended(host);
-                        }));
+            .thenRun(() ->
+                scheduler.after(
+                    0,
+                    () -> {
+                      host.closed(process);
+                      ended(host);
+                    }));
     scheduler.after(
         GRACE_NANOS,
         () -> {
@@ -343,11 +342,10 @@ final class Orchestrator {
 
   /** Waits for a goal as {@link Script#await} does, and ends the script if the run fails. */
   void await(Supplier<@Nullable String> goal) {
-    script.await(
-        () -> {
-          application.meanwhile();
-          return goal.get();
-        });
+    script.await(() -> {
+      application.meanwhile();
+      return goal.get();
+    });
     steps.endIfFailed();
   }
 

@@ -208,10 +208,9 @@ final class OutagesRun {
 
   private long led(Host host) {
     return groups.stream()
-        .filter(
-            group ->
-                Script.node(host).groups().contains(group)
-                    && LocalReplica.of(Script.node(host), group).isMaster())
+        .filter(group ->
+            Script.node(host).groups().contains(group)
+                && LocalReplica.of(Script.node(host), group).isMaster())
         .count();
   }
 

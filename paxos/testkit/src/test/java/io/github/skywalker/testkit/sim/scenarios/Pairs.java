@@ -133,13 +133,12 @@ public final class Pairs {
   void count() {
     note(FEATURES, reached);
     all()
-        .forEach(
-            pair -> {
-              Set<Part> happened = pair.hasOlderFormat() ? beforeUpgrade : reached;
-              if (happened.contains(pair.first) && happened.contains(pair.second)) {
-                figures.count(PREFIX + pair);
-              }
-            });
+        .forEach(pair -> {
+          Set<Part> happened = pair.hasOlderFormat() ? beforeUpgrade : reached;
+          if (happened.contains(pair.first) && happened.contains(pair.second)) {
+            figures.count(PREFIX + pair);
+          }
+        });
   }
 
   /** Whether a figure counts a pair. */
@@ -191,9 +190,8 @@ public final class Pairs {
     table.append(String.format(Locale.ROOT, "  impossible are:%n"));
     all()
         .filter(pair -> pair.obstacle() != null)
-        .forEach(
-            pair ->
-                table.append(String.format(Locale.ROOT, "    %s: %s%n", pair, pair.obstacle())));
+        .forEach(pair ->
+            table.append(String.format(Locale.ROOT, "    %s: %s%n", pair, pair.obstacle())));
     return table.toString();
   }
 }

@@ -135,11 +135,9 @@ final class PartialPartition {
             "node " + host.id() + " lacks a warning");
         script
             .call("the check of a stop", () -> Script.node(host).control().checkStop(host.id()))
-            .ifPresent(
-                stop ->
-                    expect(
-                        script.hosts.size() > 3 || !stop.isSafe(),
-                        "the only bridge may be stopped"));
+            .ifPresent(stop ->
+                expect(
+                    script.hosts.size() > 3 || !stop.isSafe(), "the only bridge may be stopped"));
       }
     }
   }

@@ -293,12 +293,11 @@ final class PromisesRun {
         "a halted sender",
         () ->
             hosts.stream()
-                .allMatch(
-                    host ->
-                        LocalReplica.of(Script.node(host), idOf("halted"))
-                            .report()
-                            .haltReason()
-                            .isPresent()));
+                .allMatch(host ->
+                    LocalReplica.of(Script.node(host), idOf("halted"))
+                        .report()
+                        .haltReason()
+                        .isPresent()));
     cluster.pass(2);
     String output = run("healthy", "send target 0 free" + large);
     cluster.require(!output.equals("full"), "a sender affects only itself", "the target is full");

@@ -172,16 +172,15 @@ final class ReleasesRun {
         process
             .api()
             .query(group.group().group(), new byte[0], ReadConsistency.LINEARIZABLE)
-            .whenComplete(
-                (answer, failure) -> {
-                  asking.remove(process);
-                  fabric.figures().count(failure == null ? "query: OK" : "query: failed");
-                  Command missed =
-                      failure == null ? group.missing(BitSet.valueOf(answer), before) : null;
-                  if (missed != null) {
-                    group.fail("no read misses a value", "host %d misses %s", host.id(), missed);
-                  }
-                });
+            .whenComplete((answer, failure) -> {
+              asking.remove(process);
+              fabric.figures().count(failure == null ? "query: OK" : "query: failed");
+              Command missed =
+                  failure == null ? group.missing(BitSet.valueOf(answer), before) : null;
+              if (missed != null) {
+                group.fail("no read misses a value", "host %d misses %s", host.id(), missed);
+              }
+            });
   }
 
   /* After the faults. */
@@ -219,10 +218,9 @@ final class ReleasesRun {
     return oracle.groups().stream()
         .filter(GroupOracle::isActive)
         .map(GroupOracle::chosen)
-        .flatMap(
-            log ->
-                Stream.of(log.version(), log.versionAfter(Math.max(0, log.size() - 1)))
-                    .map(log::members))
+        .flatMap(log ->
+            Stream.of(log.version(), log.versionAfter(Math.max(0, log.size() - 1)))
+                .map(log::members))
         .anyMatch(
             members -> 2 * members.stream().filter(survivors::contains).count() <= members.size());
   }
@@ -230,17 +228,16 @@ final class ReleasesRun {
   /** Waits for a goal, while the operator repairs the replicas that stop. */
   private void await(Supplier<@Nullable String> goal) {
     long[] nextRepair = {0};
-    script.await(
-        () -> {
-          if (fabric.scheduler().now() >= nextRepair[0]) {
-            nextRepair[0] = fabric.scheduler().now() + swarm.leaseNanos;
-            operator.repair(script.random);
-          }
-          if (hasLostMajority()) {
-            return null;
-          }
-          return sound().stream().allMatch(Host::isOpen) ? goal.get() : "running nodes";
-        });
+    script.await(() -> {
+      if (fabric.scheduler().now() >= nextRepair[0]) {
+        nextRepair[0] = fabric.scheduler().now() + swarm.leaseNanos;
+        operator.repair(script.random);
+      }
+      if (hasLostMajority()) {
+        return null;
+      }
+      return sound().stream().allMatch(Host::isOpen) ? goal.get() : "running nodes";
+    });
   }
 
   private void awaitRecovery() {
@@ -254,36 +251,34 @@ final class ReleasesRun {
     for (ReferenceExecution group : releases.groups()) {
       sound().forEach(host -> awaitService(host, group));
     }
-    await(
-        () ->
-            releases.groups().stream()
-                .map(this::missingState)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElseGet(this::unanswered));
+    await(() ->
+        releases.groups().stream()
+            .map(this::missingState)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElseGet(this::unanswered));
     fabric.figures().count("clusters recovered");
   }
 
   /** Waits until a host has acknowledged a command, if it is a member. */
   private void awaitService(Host host, ReferenceExecution group) {
     Command[] last = new Command[1];
-    await(
-        () -> {
-          Command before = last[0];
-          if (!group.members().contains(host.nodeId())
-              || (before != null && before.result != null && before.result.status() == Status.OK)) {
-            return null;
-          }
-          if (before == null || before.result != null || !before.proposer.isAlive()) {
-            last[0] = propose(proposer(host, before), group, 0, process -> false);
-          }
-          return "a proposal of host "
-              + host.id()
-              + " in group "
-              + group.group().group()
-              + "; it got "
-              + (before == null ? null : before.result);
-        });
+    await(() -> {
+      Command before = last[0];
+      if (!group.members().contains(host.nodeId())
+          || (before != null && before.result != null && before.result.status() == Status.OK)) {
+        return null;
+      }
+      if (before == null || before.result != null || !before.proposer.isAlive()) {
+        last[0] = propose(proposer(host, before), group, 0, process -> false);
+      }
+      return "a proposal of host "
+          + host.id()
+          + " in group "
+          + group.group().group()
+          + "; it got "
+          + (before == null ? null : before.result);
+    });
   }
 
   /** Returns the master that a refusal has named, if nodes do not forward; otherwise the host. */

@@ -109,9 +109,8 @@ final class RepairsRun {
       List<Host> others = cluster.runningExcept(members);
       Host caller = cluster.anyOf(others);
       long until = script.fabric.scheduler().now() + script.swarm.leaseNanos / 2;
-      others.forEach(
-          from ->
-              members.forEach(to -> script.fabric.conditions().stall(from.id(), to.id(), until)));
+      others.forEach(from ->
+          members.forEach(to -> script.fabric.conditions().stall(from.id(), to.id(), until)));
       CompletableFuture<Void> deleted = ManagedScript.catalog(caller).deleteGroup(NAME);
       requireSilence(deleted.thenCompose(done -> answers(members, group)), group);
       cluster.require(
@@ -228,9 +227,8 @@ final class RepairsRun {
     long until = script.fabric.scheduler().now() + 3 * script.swarm.leaseNanos / 2;
     cluster
         .running()
-        .forEach(
-            from ->
-                lost.forEach(to -> script.fabric.conditions().stall(from.id(), to.id(), until)));
+        .forEach(from ->
+            lost.forEach(to -> script.fabric.conditions().stall(from.id(), to.id(), until)));
     lost.forEach(Host::start);
     requireSilence(answers(lost, group), group);
     for (Host host : lost) {

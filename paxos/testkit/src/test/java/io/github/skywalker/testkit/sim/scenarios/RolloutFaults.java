@@ -155,9 +155,8 @@ final class RolloutFaults {
   boolean needsManualRestart() {
     boolean needs =
         stage.oracle().groups().stream()
-            .anyMatch(
-                group ->
-                    !managed.survivors().containsAll(members(group)) && allWaitInDispute(group));
+            .anyMatch(group ->
+                !managed.survivors().containsAll(members(group)) && allWaitInDispute(group));
     hasManualRestarts |= needs;
     return needs;
   }

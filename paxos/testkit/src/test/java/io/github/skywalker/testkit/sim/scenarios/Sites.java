@@ -110,11 +110,10 @@ final class Sites {
           var unused =
               LocalReplica.of(Script.node(host), 0)
                   .readBarrier(ReadConsistency.LINEARIZABLE)
-                  .whenComplete(
-                      (instance, failure) -> {
-                        bounds.readAnswered(0);
-                        done.accept(failure == null ? "OK" : failure.toString());
-                      });
+                  .whenComplete((instance, failure) -> {
+                    bounds.readAnswered(0);
+                    done.accept(failure == null ? "OK" : failure.toString());
+                  });
         },
         limit);
   }
@@ -140,13 +139,12 @@ final class Sites {
 
   private void call(Load load) {
     long start = scheduler.now();
-    load.call.accept(
-        status -> {
-          load.nanos.add(scheduler.now() - start);
-          if (!status.equals("OK")) {
-            script.fabric.judge().fail(INVARIANT, "a %s ends with %s", load.name, status);
-          }
-        });
+    load.call.accept(status -> {
+      load.nanos.add(scheduler.now() - start);
+      if (!status.equals("OK")) {
+        script.fabric.judge().fail(INVARIANT, "a %s ends with %s", load.name, status);
+      }
+    });
   }
 
   private void check(Load load, String rate) {

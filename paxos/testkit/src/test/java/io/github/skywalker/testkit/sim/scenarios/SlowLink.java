@@ -213,22 +213,20 @@ final class SlowLink {
   /** The master of each group, if its lease is live. */
   private List<Optional<Master>> masters() {
     return IntStream.range(0, groups)
-        .mapToObj(
-            group ->
-                others.stream()
-                    .map(Script::node)
-                    .filter(node -> LocalReplica.of(node, group).isMaster())
-                    .findAny()
-                    .flatMap(node -> LocalReplica.of(node, group).master()))
+        .mapToObj(group ->
+            others.stream()
+                .map(Script::node)
+                .filter(node -> LocalReplica.of(node, group).isMaster())
+                .findAny()
+                .flatMap(node -> LocalReplica.of(node, group).master()))
         .toList();
   }
 
   private boolean hasCaughtUp() {
     return IntStream.range(0, groups)
-        .allMatch(
-            group ->
-                LocalReplica.of(Script.node(lagging), group).report().appliedUpTo()
-                    >= LocalReplica.of(Script.node(writer), group).report().appliedUpTo());
+        .allMatch(group ->
+            LocalReplica.of(Script.node(lagging), group).report().appliedUpTo()
+                >= LocalReplica.of(Script.node(writer), group).report().appliedUpTo());
   }
 
   /** Each value is forwarded, and sent to each member behind a slow link. */

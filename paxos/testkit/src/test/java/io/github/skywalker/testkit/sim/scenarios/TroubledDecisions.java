@@ -82,11 +82,10 @@ final class TroubledDecisions {
     }
     Host host = replaced.get();
     boolean[] hasWaitedInDispute = new boolean[1]; // A node that has arrived does not wait again.
-    orchestrator.await(
-        () -> {
-          hasWaitedInDispute[0] |= faults.allWaitInDispute(group().group());
-          return Orchestrator.isReady(host) ? null : "the replacement of the keeper";
-        });
+    orchestrator.await(() -> {
+      hasWaitedInDispute[0] |= faults.allWaitInDispute(group().group());
+      return Orchestrator.isReady(host) ? null : "the replacement of the keeper";
+    });
     if (RolloutFaults.members(group().group()).contains(lost[0]) && !hasWaitedInDispute[0]) {
       script
           .fabric

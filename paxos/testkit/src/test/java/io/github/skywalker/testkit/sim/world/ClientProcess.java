@@ -108,11 +108,10 @@ public final class ClientProcess implements Sender {
 
   /** Ends the process: closes its connections, and drops its tasks. */
   public void end() {
-    loop.execute(
-        () -> {
-          destinations.close();
-          isAlive = false;
-        });
+    loop.execute(() -> {
+      destinations.close();
+      isAlive = false;
+    });
   }
 
   public Feeds feeds() {

@@ -158,19 +158,18 @@ public final class SimClientTransport implements ClientTransport {
         return;
       }
       watch();
-      node.run(
-          () -> {
-            Hello answer =
-                Hello.newBuilder()
-                    .setCard(node.visitors().card())
-                    .setMaxValueBytes(MAX_VALUE_BYTES)
-                    .setTakesQueryRuns(true)
-                    .build();
-            if (fabric.conditions().isCut(host, ClientProcess.HOST)) {
-              fabric.scheduler().after(Scheduler.SECONDS, () -> closeSoon("it has not answered"));
-            }
-            tell(() -> listener.opened(answer));
-          });
+      node.run(() -> {
+        Hello answer =
+            Hello.newBuilder()
+                .setCard(node.visitors().card())
+                .setMaxValueBytes(MAX_VALUE_BYTES)
+                .setTakesQueryRuns(true)
+                .build();
+        if (fabric.conditions().isCut(host, ClientProcess.HOST)) {
+          fabric.scheduler().after(Scheduler.SECONDS, () -> closeSoon("it has not answered"));
+        }
+        tell(() -> listener.opened(answer));
+      });
     }
 
     private void watch() {

@@ -62,11 +62,10 @@ final class Availability {
     var unused =
         node.control()
             .report(id, ClusterControl.GroupSelection.NONE)
-            .handle(
-                (report, failure) ->
-                    (failure == null || isEarlierVersion(failure))
-                        ? unreachable.remove(id)
-                        : unreachable.add(id));
+            .handle((report, failure) ->
+                (failure == null || isEarlierVersion(failure))
+                    ? unreachable.remove(id)
+                    : unreachable.add(id));
   }
 
   private static boolean isEarlierVersion(Throwable failure) {

@@ -39,10 +39,9 @@ final class GroupReads implements ReadSource {
       return Patience.read(
               () -> LocalReplica.of(groups.node(), group).readBarrier(ReadConsistency.LINEARIZABLE),
               () -> refusal() == null)
-          .handle(
-              (instance, failure) ->
-                  Optional.ofNullable(failure)
-                      .map(why -> GroupErrors.ofRead(StaticGroups.describe(group), why)));
+          .handle((instance, failure) ->
+              Optional.ofNullable(failure)
+                  .map(why -> GroupErrors.ofRead(StaticGroups.describe(group), why)));
     }
   }
 
@@ -87,13 +86,12 @@ final class GroupReads implements ReadSource {
   /** Runs a query after a barrier. The event loop then converts the answer to a reply. */
   <T> CompletableFuture<Reply> query(Database.Query<T> query, Function<T, Reply> toReply) {
     return barrier()
-        .thenCompose(
-            error ->
-                error.isPresent()
-                    ? completedFuture(Reply.error(error.get()))
-                    : ask(query)
-                        .thenApply(toReply)
-                        .exceptionally(failure -> DatabaseReader.failed(description, failure)));
+        .thenCompose(error ->
+            error.isPresent()
+                ? completedFuture(Reply.error(error.get()))
+                : ask(query)
+                    .thenApply(toReply)
+                    .exceptionally(failure -> DatabaseReader.failed(description, failure)));
   }
 
   void flush() {

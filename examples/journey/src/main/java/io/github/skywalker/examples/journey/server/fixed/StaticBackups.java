@@ -61,28 +61,26 @@ final class StaticBackups implements BackupSource {
         .started()
         .thenCompose(nothing -> LocalReplica.of(node, 0).readBarrier(ReadConsistency.LINEARIZABLE))
         .exceptionallyCompose(failure -> BackupSource.ifHalted(failure, () -> 0L))
-        .thenApply(
-            applied ->
-                switch (store.distribution()) {
-                  case MOVING -> throw new IllegalStateException(BackupRules.KEYS_MOVE);
-                  case SLOTS -> "hash slots";
-                  default -> "checksums";
-                });
+        .thenApply(applied ->
+            switch (store.distribution()) {
+              case MOVING -> throw new IllegalStateException(BackupRules.KEYS_MOVE);
+              case SLOTS -> "hash slots";
+              default -> "checksums";
+            });
   }
 
   private CompletableFuture<Void> requireNoMove() {
     return LocalReplica.of(node, 0)
         .readBarrier(ReadConsistency.LINEARIZABLE)
-        .thenAccept(
-            applied -> {
-              Distribution now = store.distribution();
-              Distribution before = seen;
-              if (now == Distribution.MOVING
-                  || (before != null && before != now && now == Distribution.SLOTS)) {
-                throw new IllegalStateException(BackupRules.KEYS_MOVE);
-              }
-              seen = now;
-            });
+        .thenAccept(applied -> {
+          Distribution now = store.distribution();
+          Distribution before = seen;
+          if (now == Distribution.MOVING
+              || (before != null && before != now && now == Distribution.SLOTS)) {
+            throw new IllegalStateException(BackupRules.KEYS_MOVE);
+          }
+          seen = now;
+        });
   }
 
   @Override

@@ -19,10 +19,9 @@ record StaticPlacement(StaticGroups groups) implements SlotPlacement {
   @Override
   public List<SlotPlan.Range> ranges() {
     return groups.all().stream()
-        .map(
-            group ->
-                new SlotPlan.Range(
-                    Slots.first(group, groups.count()), Slots.last(group, groups.count()), group))
+        .map(group ->
+            new SlotPlan.Range(
+                Slots.first(group, groups.count()), Slots.last(group, groups.count()), group))
         .toList();
   }
 

@@ -96,13 +96,12 @@ public final class BlockedCommand {
     }
     blocked.add(this); // Before the attempt, so that no change of a key is missed.
     attempt(call);
-    return reply.whenComplete(
-        (sent, failure) -> {
-          blocked.remove(this, isCounted);
-          if (timer != null) {
-            timer.cancel(false);
-          }
-        });
+    return reply.whenComplete((sent, failure) -> {
+      blocked.remove(this, isCounted);
+      if (timer != null) {
+        timer.cancel(false);
+      }
+    });
   }
 
   Set<Bytes> keys() {

@@ -54,19 +54,18 @@ public final class DatabaseReader {
 
   /** See {@link ReadSource#readLater}. */
   public CompletableFuture<List<EncodedReply>> readLater(List<LocalRead> reads) {
-    return askLater(
-        locked -> {
-          Replies out = new Replies();
-          List<EncodedReply> replies = new ArrayList<>();
-          for (LocalRead read : reads) {
-            out.allow(DataLimits.REPLY_BYTES);
-            if (out.countedBytes() > BATCH_BYTES || !runner.run(read, out)) {
-              break;
-            }
-            replies.add(EncodedReply.of(out, replies.size()));
-          }
-          return replies;
-        });
+    return askLater(locked -> {
+      Replies out = new Replies();
+      List<EncodedReply> replies = new ArrayList<>();
+      for (LocalRead read : reads) {
+        out.allow(DataLimits.REPLY_BYTES);
+        if (out.countedBytes() > BATCH_BYTES || !runner.run(read, out)) {
+          break;
+        }
+        replies.add(EncodedReply.of(out, replies.size()));
+      }
+      return replies;
+    });
   }
 
   /** Runs a query on the present state. It can run twice, and on any thread. */

@@ -70,19 +70,14 @@ public final class FanOut {
       words.computeIfAbsent(group, each -> new ArrayList<>(List.of(call.words()[0]))).add(key);
     }
     List<CompletableFuture<EncodedReply>> parts = new ArrayList<>();
-    words.forEach(
-        (group, own) ->
-            parts.add(
-                execute(group, new Request.Call(own.toArray(byte[][]::new)).by(call.caller()))));
+    words.forEach((group, own) ->
+        parts.add(execute(group, new Request.Call(own.toArray(byte[][]::new)).by(call.caller()))));
     List<Integer> groups = List.copyOf(words.keySet());
     return GroupAccess.all(parts)
-        .thenApply(
-            replies ->
-                merge(
-                    replies,
-                    spec.name().equals("mget")
-                        ? all -> interleave(all, groups, order)
-                        : FanOut::sum));
+        .thenApply(replies ->
+            merge(
+                replies,
+                spec.name().equals("mget") ? all -> interleave(all, groups, order) : FanOut::sum));
   }
 
   /**
@@ -114,12 +109,11 @@ public final class FanOut {
     if (next != null) {
       return execute(next.group(), next.call()).thenApply(reply -> reply);
     }
-    return CompletableFuture.completedFuture(
-        to -> {
-          to.array(2);
-          to.bulk("0");
-          to.array(0);
-        });
+    return CompletableFuture.completedFuture(to -> {
+      to.array(2);
+      to.bulk("0");
+      to.array(0);
+    });
   }
 
   private CompletableFuture<EncodedReply> execute(int group, Request.Call part) {

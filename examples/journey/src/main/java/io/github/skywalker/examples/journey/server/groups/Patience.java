@@ -38,12 +38,11 @@ public final class Patience {
     /** Thread: any. */
     void end(ProposeResult result) {
       hasEnded = true;
-      loop.execute(
-          () -> {
-            if (undecided.remove(this)) {
-              receiver.accept(result);
-            }
-          });
+      loop.execute(() -> {
+        if (undecided.remove(this)) {
+          receiver.accept(result);
+        }
+      });
     }
   }
 
@@ -100,11 +99,10 @@ public final class Patience {
   private static <T> CompletableFuture<T> repeat(
       Supplier<CompletableFuture<T>> read, BooleanSupplier isWanted) {
     return read.get()
-        .exceptionallyCompose(
-            failure ->
-                isTimeout(failure) && isWanted.getAsBoolean()
-                    ? repeat(read, isWanted)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            isTimeout(failure) && isWanted.getAsBoolean()
+                ? repeat(read, isWanted)
+                : CompletableFuture.failedFuture(failure));
   }
 
   /** Thread: any. */

@@ -125,10 +125,9 @@ public final class ReplicaWait {
         .node()
         .control()
         .report(node, selection)
-        .handle(
-            (report, unreachable) ->
-                unreachable == null
-                    && report.shownGroups().stream()
-                        .anyMatch(state -> state.group() == id && state.chosenUpTo() >= instance));
+        .handle((report, unreachable) ->
+            unreachable == null
+                && report.shownGroups().stream()
+                    .anyMatch(state -> state.group() == id && state.chosenUpTo() >= instance));
   }
 }

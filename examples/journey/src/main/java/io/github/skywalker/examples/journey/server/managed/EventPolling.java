@@ -89,14 +89,13 @@ final class EventPolling {
     byte[] question = questions.apply(kinds);
     return node.query(id, question, consistency)
         .thenApply(value -> ReplicaStatus.decode(new GroupFeed.Answer(value, FeedPosition.START)))
-        .thenCompose(
-            status ->
-                status.hasFeed()
-                    ? node.feeds()
-                        .group(id)
-                        .query(question, consistency)
-                        .thenApply(ReplicaStatus::decode)
-                    : completedFuture(status))
+        .thenCompose(status ->
+            status.hasFeed()
+                ? node.feeds()
+                    .group(id)
+                    .query(question, consistency)
+                    .thenApply(ReplicaStatus::decode)
+                : completedFuture(status))
         .thenCompose(status -> deliver(status, kinds) ? completedFuture(status) : ask(consistency));
   }
 

@@ -127,13 +127,12 @@ public final class GroupDirectory implements AutoCloseable {
         layoutNanos = now;
         readLayout(now);
       }
-      watches.forEach(
-          (id, watch) -> {
-            Layout.Group group = requireNonNull(placed.get(id));
-            long chosenUpTo =
-                group.replicas().stream().mapToLong(Layout.Replica::chosenUpTo).max().orElse(0);
-            watch.tick(now, chosenUpTo, statusPause(group));
-          });
+      watches.forEach((id, watch) -> {
+        Layout.Group group = requireNonNull(placed.get(id));
+        long chosenUpTo =
+            group.replicas().stream().mapToLong(Layout.Replica::chosenUpTo).max().orElse(0);
+        watch.tick(now, chosenUpTo, statusPause(group));
+      });
       order().tick(now);
     } catch (RuntimeException | Error failure) {
       if (!monitor.isShutdown()) {
@@ -323,17 +322,16 @@ public final class GroupDirectory implements AutoCloseable {
     SlotPlan plan = map.plan();
     watches
         .values()
-        .forEach(
-            watch -> {
-              SlotState state = watch.state();
-              if (plan == null
-                  || state == null
-                  || scope < 0
-                  || state.owns(scope)
-                  || state.group() == plan.rangeOf(scope).group()) {
-                watch.hurry();
-              }
-            });
+        .forEach(watch -> {
+          SlotState state = watch.state();
+          if (plan == null
+              || state == null
+              || scope < 0
+              || state.owns(scope)
+              || state.group() == plan.rangeOf(scope).group()) {
+            watch.hurry();
+          }
+        });
   }
 
   @Nullable SlotState state(int id) {
@@ -385,12 +383,11 @@ public final class GroupDirectory implements AutoCloseable {
 
   private CompletableFuture<Boolean> catchUpWatches() {
     List<CompletableFuture<?>> answers = new ArrayList<>();
-    watches.forEach(
-        (id, watch) -> {
-          if (refusal(id) == null) {
-            answers.add(watch.catchUp());
-          }
-        });
+    watches.forEach((id, watch) -> {
+      if (refusal(id) == null) {
+        answers.add(watch.catchUp());
+      }
+    });
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
         .handle((all, failure) -> failure == null);
   }

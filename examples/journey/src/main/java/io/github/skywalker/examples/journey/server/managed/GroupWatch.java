@@ -142,23 +142,21 @@ final class GroupWatch {
   /** Asks a majority, because a single replica may not have executed the instance yet. */
   private CompletableFuture<?> refresh(long now, long chosenUpTo) {
     return ask(ReadConsistency.LINEARIZABLE)
-        .thenCompose(
-            status ->
-                audience.wants(EventTopic.CHANGED_KEYS)
-                    ? changes.reach(status.endOfFeed(), status.position()).thenApply(all -> status)
-                    : completedFuture(status))
-        .whenComplete(
-            (status, failure) -> {
-              if (failure != null) {
-                logFailure(failure);
-                hurry(); // A replica without a majority still knows slots and settings.
-              } else if (!status.events().isPartial()) {
-                knownUpTo = chosenUpTo;
-                confirmedNanos = now;
-              } else if (polling.hasEnded()) {
-                confirmedNanos = now; // Only statistics are missing.
-              }
-            });
+        .thenCompose(status ->
+            audience.wants(EventTopic.CHANGED_KEYS)
+                ? changes.reach(status.endOfFeed(), status.position()).thenApply(all -> status)
+                : completedFuture(status))
+        .whenComplete((status, failure) -> {
+          if (failure != null) {
+            logFailure(failure);
+            hurry(); // A replica without a majority still knows slots and settings.
+          } else if (!status.events().isPartial()) {
+            knownUpTo = chosenUpTo;
+            confirmedNanos = now;
+          } else if (polling.hasEnded()) {
+            confirmedNanos = now; // Only statistics are missing.
+          }
+        });
   }
 
   private void logFailure(@Nullable Throwable failure) {
@@ -170,12 +168,11 @@ final class GroupWatch {
   /** Asks a majority. The result completes after the earlier messages and changes are delivered. */
   CompletableFuture<ReplicaStatus> catchUp() {
     return ask(ReadConsistency.LINEARIZABLE)
-        .thenCompose(
-            status ->
-                CompletableFuture.allOf(
-                        messages.reach(status.endOfFeed(), status.lastMessage()),
-                        changes.reach(status.endOfFeed(), status.position()))
-                    .thenApply(reached -> status));
+        .thenCompose(status ->
+            CompletableFuture.allOf(
+                    messages.reach(status.endOfFeed(), status.lastMessage()),
+                    changes.reach(status.endOfFeed(), status.position()))
+                .thenApply(reached -> status));
   }
 
   /** Asks the group for its status now. */
@@ -184,12 +181,11 @@ final class GroupWatch {
         polling.hasEnded()
             ? feed.query(question(Set.of()), consistency).thenApply(ReplicaStatus::decode)
             : polling.ask(consistency);
-    return answer.thenApply(
-        status -> {
-          take(status);
-          learn(status.slots());
-          return status;
-        });
+    return answer.thenApply(status -> {
+      take(status);
+      learn(status.slots());
+      return status;
+    });
   }
 
   private byte[] question(Set<GroupEvents.Kind> kinds) {

@@ -135,17 +135,16 @@ public final class Resharder {
     for (ManagedReplica replica : replicas.all()) {
       if (SlotMover.isNeeded(cluster, replica) && moving.add(replica.id())) {
         SlotMover mover = new SlotMover(cluster, proposer, replica);
-        threads.execute(
-            () -> {
-              try {
-                repeat(
-                    "Moving the slots of " + cluster.describe(replica.id()),
-                    mover::moveAll,
-                    () -> SlotMover.isNeeded(cluster, replica));
-              } finally {
-                moving.remove(replica.id());
-              }
-            });
+        threads.execute(() -> {
+          try {
+            repeat(
+                "Moving the slots of " + cluster.describe(replica.id()),
+                mover::moveAll,
+                () -> SlotMover.isNeeded(cluster, replica));
+          } finally {
+            moving.remove(replica.id());
+          }
+        });
       }
     }
     replicas.tidy();
@@ -254,13 +253,12 @@ public final class Resharder {
     }
     return proposer
         .propose(map.id(0), SlotSteps.request(groups))
-        .thenApply(
-            result -> {
-              if (!result.refusal().isEmpty()) {
-                throw new IllegalArgumentException(result.refusal());
-              }
-              return progress();
-            });
+        .thenApply(result -> {
+          if (!result.refusal().isEmpty()) {
+            throw new IllegalArgumentException(result.refusal());
+          }
+          return progress();
+        });
   }
 
   private String progress() {

@@ -81,9 +81,8 @@ final class RestoredGroups {
     List<CompletableFuture<SlotSteps.Result>> results = new ArrayList<>();
     export
         .byGroup()
-        .forEach(
-            (group, rows) ->
-                results.add(proposer.propose(placed.get(group).id(), SlotSteps.receiveRows(rows))));
+        .forEach((group, rows) ->
+            results.add(proposer.propose(placed.get(group).id(), SlotSteps.receiveRows(rows))));
     if (!execute(results)) {
       throw new IllegalStateException("a restored group is still indexing its keys");
     }

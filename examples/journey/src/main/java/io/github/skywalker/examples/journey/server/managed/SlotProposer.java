@@ -32,22 +32,21 @@ final class SlotProposer {
     return cluster
         .node()
         .propose(id, value)
-        .thenApply(
-            result -> {
-              if (!(result.output() instanceof byte[] output)) {
-                throw new IllegalStateException(
-                    cluster.describe(id)
-                        + " "
-                        + Store.UNAVAILABLE
-                        + ": "
-                        + result.status()
-                        + " "
-                        + result.detail());
-              }
-              SlotSteps.Result decoded = SlotSteps.decode(output);
-              cluster.learn(id, decoded.state());
-              return decoded;
-            });
+        .thenApply(result -> {
+          if (!(result.output() instanceof byte[] output)) {
+            throw new IllegalStateException(
+                cluster.describe(id)
+                    + " "
+                    + Store.UNAVAILABLE
+                    + ": "
+                    + result.status()
+                    + " "
+                    + result.detail());
+          }
+          SlotSteps.Result decoded = SlotSteps.decode(output);
+          cluster.learn(id, decoded.state());
+          return decoded;
+        });
   }
 
   /** Executes a step, and returns the next state. Fails if the group ignores the step. */
@@ -58,13 +57,12 @@ final class SlotProposer {
 
   CompletableFuture<SlotState> startChange(int id, byte[] value) {
     return propose(id, value)
-        .thenApply(
-            result -> {
-              if (!result.refusal().isEmpty()) {
-                throw new IllegalStateException(cluster.describe(id) + ": " + result.refusal());
-              }
-              return requireNonNull(result.state());
-            });
+        .thenApply(result -> {
+          if (!result.refusal().isEmpty()) {
+            throw new IllegalStateException(cluster.describe(id) + ": " + result.refusal());
+          }
+          return requireNonNull(result.state());
+        });
   }
 
   <T extends @Nullable Object> T await(CompletableFuture<T> result)

@@ -120,8 +120,7 @@ final class StaticLayout {
     var unused =
         node.control()
             .report(id, ClusterControl.GroupSelection.NONE)
-            .handle(
-                (report, failure) ->
-                    failure == null ? unreachable.remove(id) : unreachable.add(id));
+            .handle((report, failure) ->
+                failure == null ? unreachable.remove(id) : unreachable.add(id));
   }
 }

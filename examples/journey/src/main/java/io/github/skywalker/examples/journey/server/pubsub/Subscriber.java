@@ -161,14 +161,13 @@ public final class Subscriber {
             output.push(to -> write(topic, channel, message, to));
           }
         };
-    loop.execute(
-        () -> {
-          if (held.isEmpty() && !unconfirmed.contains(topic)) {
-            send.run();
-          } else {
-            held.add(send);
-          }
-        });
+    loop.execute(() -> {
+      if (held.isEmpty() && !unconfirmed.contains(topic)) {
+        send.run();
+      } else {
+        held.add(send);
+      }
+    });
   }
 
   private static void write(Topic topic, byte[] channel, byte[] message, ReplyWriter to) {

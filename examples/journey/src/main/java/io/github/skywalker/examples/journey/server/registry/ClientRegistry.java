@@ -98,11 +98,10 @@ public final class ClientRegistry implements MoveRegistry, AutoCloseable {
 
   /** Called after the number of subscribers of a topic has changed. */
   public void changed(Topic topic) {
-    submit(
-        () -> {
-          changes++;
-          sessions.values().forEach(session -> session.changed(topic, changes));
-        });
+    submit(() -> {
+      changes++;
+      sessions.values().forEach(session -> session.changed(topic, changes));
+    });
   }
 
   /**
@@ -152,11 +151,10 @@ public final class ClientRegistry implements MoveRegistry, AutoCloseable {
               ? new SessionUpdate.MoveRequest(action, ticket, call.database(), call.words())
               : new SessionUpdate.MoveRequest(action, ticket);
       CompletableFuture<SessionUpdate.MoveResult> result = new CompletableFuture<>();
-      submit(
-          () ->
-              sessions
-                  .computeIfAbsent(id, ClientRegistry.this::open)
-                  .request(request, () -> stay.admits(id), result));
+      submit(() ->
+          sessions
+              .computeIfAbsent(id, ClientRegistry.this::open)
+              .request(request, () -> stay.admits(id), result));
       return result;
     }
   }
@@ -164,15 +162,14 @@ public final class ClientRegistry implements MoveRegistry, AutoCloseable {
   /** Runs a change, and proposes it after the other changes that wait for the thread. */
   private void submit(Runnable change) {
     thread.execute(
-        logging(
-            () -> {
-              isUsed = true;
-              change.run();
-              if (!isFlushDue) {
-                isFlushDue = true;
-                thread.execute(logging(this::flush));
-              }
-            }));
+        logging(() -> {
+          isUsed = true;
+          change.run();
+          if (!isFlushDue) {
+            isFlushDue = true;
+            thread.execute(logging(this::flush));
+          }
+        }));
   }
 
   private Runnable logging(Runnable task) {

@@ -203,12 +203,11 @@ final class GroupSession {
 
   /** The clients of a stay leave together, but their requests arrive one by one. */
   private void abandonUnwanted() {
-    waiting.forEach(
-        (ticket, isWanted) -> {
-          if (!isWanted.getAsBoolean()) {
-            abandoned.add(ticket);
-          }
-        });
+    waiting.forEach((ticket, isWanted) -> {
+      if (!isWanted.getAsBoolean()) {
+        abandoned.add(ticket);
+      }
+    });
     abandoned.forEach(waiting::remove);
   }
 

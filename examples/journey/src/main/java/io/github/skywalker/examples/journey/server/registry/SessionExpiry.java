@@ -53,13 +53,12 @@ final class SessionExpiry {
       if (sessions.isEmpty() || id.isEmpty() || !placement.leads(group)) {
         continue;
       }
-      sessions.forEach(
-          (server, session) -> {
-            if (server != node.self().nodeId() && !answering.get().contains(server)) {
-              Silence silence = new Silence(id.getAsInt(), server, session);
-              found.put(silence, sinceNanos.getOrDefault(silence, now));
-            }
-          });
+      sessions.forEach((server, session) -> {
+        if (server != node.self().nodeId() && !answering.get().contains(server)) {
+          Silence silence = new Silence(id.getAsInt(), server, session);
+          found.put(silence, sinceNanos.getOrDefault(silence, now));
+        }
+      });
     }
     found.replaceAll((silence, since) -> proposeIfDue(silence, now - since) ? now : since);
     sinceNanos = found;

@@ -29,11 +29,10 @@ record LongReplyFetch(GroupDirectory cluster, int id, long number, Replies frame
     return own != null
         ? completedFuture(own)
         : fetchRest()
-            .exceptionally(
-                failure -> {
-                  log.warn("Cannot get a long reply from {}", cluster.describe(id), failure);
-                  return Replies.refused(LOST);
-                });
+            .exceptionally(failure -> {
+              log.warn("Cannot get a long reply from {}", cluster.describe(id), failure);
+              return Replies.refused(LOST);
+            });
   }
 
   private CompletableFuture<Replies> fetchRest() {
@@ -44,10 +43,9 @@ record LongReplyFetch(GroupDirectory cluster, int id, long number, Replies frame
     return cluster
         .node()
         .query(id, LongReplies.question(number, offset), ReadConsistency.LINEARIZABLE)
-        .thenCompose(
-            piece -> {
-              frame.bytes().put(piece, 0, piece.length);
-              return piece.length == 0 ? completedFuture(Replies.refused(LOST)) : fetchRest();
-            });
+        .thenCompose(piece -> {
+          frame.bytes().put(piece, 0, piece.length);
+          return piece.length == 0 ? completedFuture(Replies.refused(LOST)) : fetchRest();
+        });
   }
 }

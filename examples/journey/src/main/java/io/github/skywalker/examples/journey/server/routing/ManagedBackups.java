@@ -64,22 +64,20 @@ final class ManagedBackups implements BackupSource {
     // The first check gives the reason if the resharding has deleted the group.
     return requirePlan(plan.getAsInt())
         .thenCompose(nothing -> catalog().checkpoint(id))
-        .thenCompose(
-            taken -> {
-              holder = taken.nodeId();
-              return requirePlan(plan.getAsInt()).thenApply(nothing -> taken.instance());
-            });
+        .thenCompose(taken -> {
+          holder = taken.nodeId();
+          return requirePlan(plan.getAsInt()).thenApply(nothing -> taken.instance());
+        });
   }
 
   private CompletableFuture<Void> requirePlan(int number) {
     return cluster
         .latestPlan()
-        .thenAccept(
-            plan -> {
-              if (plan.number() != number || !plan.isDone()) {
-                throw new IllegalStateException(BackupRules.KEYS_MOVE);
-              }
-            });
+        .thenAccept(plan -> {
+          if (plan.number() != number || !plan.isDone()) {
+            throw new IllegalStateException(BackupRules.KEYS_MOVE);
+          }
+        });
   }
 
   @Override

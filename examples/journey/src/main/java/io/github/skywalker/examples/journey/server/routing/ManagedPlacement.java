@@ -93,13 +93,12 @@ record ManagedPlacement(GroupDirectory cluster) implements SlotPlacement {
   @Override
   public long offset() {
     return IntStream.range(0, cluster.map().groups())
-        .mapToLong(
-            group ->
-                placed(group).stream()
-                    .flatMap(each -> each.replicas().stream())
-                    .mapToLong(Layout.Replica::chosenUpTo)
-                    .max()
-                    .orElse(0))
+        .mapToLong(group ->
+            placed(group).stream()
+                .flatMap(each -> each.replicas().stream())
+                .mapToLong(Layout.Replica::chosenUpTo)
+                .max()
+                .orElse(0))
         .sum();
   }
 

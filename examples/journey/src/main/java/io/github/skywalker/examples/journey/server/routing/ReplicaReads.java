@@ -132,15 +132,14 @@ final class ReplicaReads implements ReadSource {
     }
     return reader
         .readLater(reads)
-        .exceptionallyCompose(
-            failure -> {
-              if (replica.isUsable()) {
-                return completedFuture(
-                    List.of(DatabaseReader.failed(cluster.describe(replica.id()), failure)));
-              }
-              end(failure);
-              return elsewhere.readLater(reads);
-            });
+        .exceptionallyCompose(failure -> {
+          if (replica.isUsable()) {
+            return completedFuture(
+                List.of(DatabaseReader.failed(cluster.describe(replica.id()), failure)));
+          }
+          end(failure);
+          return elsewhere.readLater(reads);
+        });
   }
 
   void flush() {

@@ -138,16 +138,15 @@ final class SlotAccess extends GroupAccess {
         .ask(
             new RoutedReads.Read(
                 RoutedReads.Kind.WATCH, SlotScope.of(keys), database, keys.toArray(byte[][]::new)))
-        .thenApply(
-            reply -> {
-              if (reply.isError()) {
-                return reply;
-              }
-              Proposal watches = new Proposal().in(database);
-              Iterator<EncodedReply> tokens = reply.elements().iterator();
-              keys.forEach(key -> watches.watch(key, tokens.next().number()));
-              return toReply.apply(watches);
-            });
+        .thenApply(reply -> {
+          if (reply.isError()) {
+            return reply;
+          }
+          Proposal watches = new Proposal().in(database);
+          Iterator<EncodedReply> tokens = reply.elements().iterator();
+          keys.forEach(key -> watches.watch(key, tokens.next().number()));
+          return toReply.apply(watches);
+        });
   }
 
   @Override
@@ -185,12 +184,11 @@ final class SlotAccess extends GroupAccess {
             RoutedReads.Kind.SCRIPT, SlotScope.NONE, 0, new byte[][] {Bytes.of(sha)});
     return reader
         .readIn(id, List.of(read))
-        .thenApply(
-            answered ->
-                answered.replies().stream()
-                    .filter(reply -> !reply.isError() && !reply.isNull())
-                    .findFirst()
-                    .map(EncodedReply::string));
+        .thenApply(answered ->
+            answered.replies().stream()
+                .filter(reply -> !reply.isError() && !reply.isNull())
+                .findFirst()
+                .map(EncodedReply::string));
   }
 
   /** The slots of a group can change, so each slot gets a part of its own. */
@@ -209,11 +207,10 @@ final class SlotAccess extends GroupAccess {
       UnaryOperator<EncodedReply> limit) {
     if (spec.isReadOnly() && cluster.map().isUndivided() && !groups().wantsRedirect()) {
       return execute(0, spec, call, resp3, mayBeOld)
-          .thenCompose(
-              reply ->
-                  SlotRouter.isJustSharded(reply)
-                      ? broadcast(spec, call, resp3, mayBeOld, listed, limit)
-                      : completedFuture(List.of(reply)));
+          .thenCompose(reply ->
+              SlotRouter.isJustSharded(reply)
+                  ? broadcast(spec, call, resp3, mayBeOld, listed, limit)
+                  : completedFuture(List.of(reply)));
     }
     SlotBroadcast broadcast = new SlotBroadcast(this, call, resp3, spec.isReadOnly());
     CompletableFuture<List<EncodedReply>> replies =

@@ -64,11 +64,10 @@ final class SlotBroadcast {
   /** Returns the replies of some groups, for the slots that they have at that moment. */
   CompletableFuture<List<EncodedReply>> in(List<Integer> groups) {
     return executeIn(cluster.map(), groups)
-        .thenApply(
-            parts ->
-                parts.stream()
-                    .map(part -> requireNonNullElseGet(part.reply(), SlotBroadcast::notServed))
-                    .toList());
+        .thenApply(parts ->
+            parts.stream()
+                .map(part -> requireNonNullElseGet(part.reply(), SlotBroadcast::notServed))
+                .toList());
   }
 
   private static EncodedReply notServed() {
@@ -131,12 +130,11 @@ final class SlotBroadcast {
     return access
         .reader()
         .readIn(id, List.of(SlotReader.toRead(call, resp3, SlotScope.EACH_READ)))
-        .thenCompose(
-            answered ->
-                answered.replies().isEmpty()
-                    ? propose(id)
-                    : CompletableFuture.completedFuture(
-                        new Part(access.reader().take(answered, 0, call), answered.owned())));
+        .thenCompose(answered ->
+            answered.replies().isEmpty()
+                ? propose(id)
+                : CompletableFuture.completedFuture(
+                    new Part(access.reader().take(answered, 0, call), answered.owned())));
   }
 
   private CompletableFuture<Part> propose(int id) {

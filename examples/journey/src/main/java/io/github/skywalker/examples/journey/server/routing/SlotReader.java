@@ -100,20 +100,19 @@ final class SlotReader implements ReadSource {
       BooleanSupplier hasMajority = () -> cluster.refusal(id) == null;
       return attempt
           .get()
-          .exceptionallyCompose(
-              failure ->
-                  Patience.isTimeout(failure) && hasMajority.getAsBoolean()
-                      ? Patience.read(
-                              () ->
-                                  cluster
-                                      .node()
-                                      .query(
-                                          id,
-                                          RoutedReads.encode(List.of()),
-                                          ReadConsistency.LINEARIZABLE),
-                              hasMajority)
-                          .thenCompose(empty -> attempt.get())
-                      : CompletableFuture.failedFuture(failure));
+          .exceptionallyCompose(failure ->
+              Patience.isTimeout(failure) && hasMajority.getAsBoolean()
+                  ? Patience.read(
+                          () ->
+                              cluster
+                                  .node()
+                                  .query(
+                                      id,
+                                      RoutedReads.encode(List.of()),
+                                      ReadConsistency.LINEARIZABLE),
+                          hasMajority)
+                      .thenCompose(empty -> attempt.get())
+                  : CompletableFuture.failedFuture(failure));
     }
 
     private void ended(List<Series> batch, byte @Nullable [] encoded, @Nullable Throwable failure) {
@@ -151,9 +150,8 @@ final class SlotReader implements ReadSource {
     }
 
     private void fail(List<Series> batch, List<EncodedReply> replies) {
-      batch.forEach(
-          series ->
-              series.result().complete(new Answered(replies, List.of(), new BitSet(), id, 0)));
+      batch.forEach(series ->
+          series.result().complete(new Answered(replies, List.of(), new BitSet(), id, 0)));
     }
   }
 
@@ -207,10 +205,8 @@ final class SlotReader implements ReadSource {
     }
     Map<Integer, Answered> answers = new HashMap<>();
     List<CompletableFuture<?>> parts = new ArrayList<>();
-    byGroup.forEach(
-        (group, own) ->
-            parts.add(
-                readIn(map.id(group), own).thenAccept(answered -> answers.put(group, answered))));
+    byGroup.forEach((group, own) ->
+        parts.add(readIn(map.id(group), own).thenAccept(answered -> answers.put(group, answered))));
     return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
         .thenApply(all -> merge(reads, order, answers));
   }
@@ -275,11 +271,8 @@ final class SlotReader implements ReadSource {
     } else if (group != SlotMap.NO_GROUP) {
       var unused =
           readIn(map.id(group), List.of(read))
-              .thenAccept(
-                  answered ->
-                      answered.replies().stream()
-                          .findFirst()
-                          .ifPresentOrElse(reply::complete, retry));
+              .thenAccept(answered ->
+                  answered.replies().stream().findFirst().ifPresentOrElse(reply::complete, retry));
     } else if (read.scope() == SlotScope.ALL && map.isSharded()) {
       reply.complete(EncodedReply.of(Reply.error(SlotRouter.JUST_SHARDED)));
     } else {
@@ -292,8 +285,7 @@ final class SlotReader implements ReadSource {
     List.copyOf(batchers.values()).forEach(Batcher::flush);
     batchers
         .values()
-        .removeIf(
-            each ->
-                each.waiting.isEmpty() && !each.isRunning && cluster.placement(each.id) == null);
+        .removeIf(each ->
+            each.waiting.isEmpty() && !each.isRunning && cluster.placement(each.id) == null);
   }
 }

@@ -100,12 +100,11 @@ public final class ClientPause {
   public void refresh() {
     Map<String, String> notes = topology.notes();
     Map<String, Pause> found = new TreeMap<>();
-    notes.forEach(
-        (name, note) -> {
-          if (name.startsWith(PAUSE_NOTE)) {
-            found.put(name, Pause.parse(note));
-          }
-        });
+    notes.forEach((name, note) -> {
+      if (name.startsWith(PAUSE_NOTE)) {
+        found.put(name, Pause.parse(note));
+      }
+    });
     found.values().removeIf(pause -> pause.end() <= System.currentTimeMillis());
     running = found;
     Mode earlier = mode;
@@ -128,11 +127,10 @@ public final class ClientPause {
     List<CompletableFuture<Boolean>> answers = new ArrayList<>();
     clients.all().forEach(client -> answers.add(client.isWriting()));
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .thenCompose(
-            all ->
-                answers.stream().anyMatch(CompletableFuture::join)
-                    ? completedFuture(null)
-                    : note(CONFIRMATION_NOTE + self, ids));
+        .thenCompose(all ->
+            answers.stream().anyMatch(CompletableFuture::join)
+                ? completedFuture(null)
+                : note(CONFIRMATION_NOTE + self, ids));
   }
 
   CompletableFuture<Reply> pause(Mode wanted, long millis) {
@@ -161,16 +159,15 @@ public final class ClientPause {
   }
 
   CompletableFuture<Reply> unpause() {
-    return inTurn(
-        () -> {
-          Map<String, Pause> ended = running;
-          return CompletableFuture.allOf(
-                  ended.keySet().stream()
-                      .map(name -> note(name, Pause.NONE.toNote()))
-                      .toArray(CompletableFuture<?>[]::new))
-              .thenCompose(
-                  stored -> await(() -> running.values().stream().noneMatch(ended::containsValue)));
-        });
+    return inTurn(() -> {
+      Map<String, Pause> ended = running;
+      return CompletableFuture.allOf(
+              ended.keySet().stream()
+                  .map(name -> note(name, Pause.NONE.toNote()))
+                  .toArray(CompletableFuture<?>[]::new))
+          .thenCompose(
+              stored -> await(() -> running.values().stream().noneMatch(ended::containsValue)));
+    });
   }
 
   /** Runs a command after the earlier ones of this server, which may write the same note. */
@@ -191,12 +188,11 @@ public final class ClientPause {
   private CompletableFuture<Void> note(String name, String value) {
     return topology
         .note(name, value)
-        .thenAccept(
-            result -> {
-              if (result.status() != Status.OK) {
-                throw new IllegalStateException(result.status() + " " + result.detail());
-              }
-            });
+        .thenAccept(result -> {
+          if (result.status() != Status.OK) {
+            throw new IllegalStateException(result.status() + " " + result.detail());
+          }
+        });
   }
 
   /** Waits until {@link #refresh} finds a condition true. */

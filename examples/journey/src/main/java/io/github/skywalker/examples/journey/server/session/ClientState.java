@@ -193,12 +193,11 @@ public final class ClientState {
   void closeUnlessListening() {
     channel
         .eventLoop()
-        .execute(
-            () -> {
-              if (!isSubscribed() || isBlocked || connection.isWriting()) {
-                var unused = channel.close();
-              }
-            });
+        .execute(() -> {
+          if (!isSubscribed() || isBlocked || connection.isWriting()) {
+            var unused = channel.close();
+          }
+        });
   }
 
   public boolean isOnSentinelPort() {

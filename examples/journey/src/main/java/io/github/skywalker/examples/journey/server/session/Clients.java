@@ -98,12 +98,11 @@ public final class Clients {
     byId.put(client.id(), client);
     channel
         .closeFuture()
-        .addListener(
-            closed -> {
-              byId.remove(client.id());
-              tracker.close();
-              release(client);
-            });
+        .addListener(closed -> {
+          byId.remove(client.id());
+          tracker.close();
+          release(client);
+        });
     return client;
   }
 

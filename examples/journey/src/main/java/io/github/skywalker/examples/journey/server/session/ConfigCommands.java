@@ -144,11 +144,10 @@ public final class ConfigCommands {
             name -> patterns.stream().noneMatch(each -> Glob.matches(each, name.getBytes(UTF_8))));
     return to -> {
       to.map(found.size());
-      found.forEach(
-          (name, value) -> {
-            to.bulk(name);
-            to.bulk(value.toString());
-          });
+      found.forEach((name, value) -> {
+        to.bulk(name);
+        to.bulk(value.toString());
+      });
     };
   }
 }

@@ -88,15 +88,14 @@ public final class ServerCommands {
     boolean isDefault = wanted.isEmpty() || wanted.contains("default");
     StringBuilder text = new StringBuilder();
     sections(role)
-        .forEach(
-            (name, lines) -> {
-              if (isAll
-                  || (isDefault && !LONG_SECTIONS.contains(name))
-                  || wanted.contains(name.toLowerCase(Locale.ROOT))) {
-                text.append(text.isEmpty() ? "" : "\r\n").append("# ").append(name).append("\r\n");
-                lines.get().forEach(line -> text.append(line).append("\r\n"));
-              }
-            });
+        .forEach((name, lines) -> {
+          if (isAll
+              || (isDefault && !LONG_SECTIONS.contains(name))
+              || wanted.contains(name.toLowerCase(Locale.ROOT))) {
+            text.append(text.isEmpty() ? "" : "\r\n").append("# ").append(name).append("\r\n");
+            lines.get().forEach(line -> text.append(line).append("\r\n"));
+          }
+        });
     return to -> to.text(text.toString());
   }
 

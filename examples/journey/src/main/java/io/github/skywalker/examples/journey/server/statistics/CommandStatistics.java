@@ -89,11 +89,10 @@ public final class CommandStatistics {
       to.number(copy.getTotalCount());
       to.bulk("histogram_usec");
       to.map(callsUpTo.size());
-      callsUpTo.forEach(
-          (micros, calls) -> {
-            to.number(micros);
-            to.number(calls);
-          });
+      callsUpTo.forEach((micros, calls) -> {
+        to.number(micros);
+        to.number(calls);
+      });
     };
   }
 

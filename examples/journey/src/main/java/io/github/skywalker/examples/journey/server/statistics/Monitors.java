@@ -47,22 +47,20 @@ public final class Monitors {
   public void show(int database, String source, byte[][] words) {
     String line = line(database, source, Passwords.hide(words));
     long size = (long) LINE_BYTES + line.length();
-    monitors.forEach(
-        (output, monitor) -> {
-          if (monitor.queuedBytes().addAndGet(size) > Limits.MESSAGE_BYTES) {
-            output.disconnect("the lines of MONITOR arrive faster than the server can send them");
-            return;
-          }
-          monitor
-              .loop()
-              .execute(
-                  () -> {
-                    monitor.queuedBytes().addAndGet(-size);
-                    if (monitors.containsKey(output)) {
-                      output.push(Reply.simple(line));
-                    }
-                  });
-        });
+    monitors.forEach((output, monitor) -> {
+      if (monitor.queuedBytes().addAndGet(size) > Limits.MESSAGE_BYTES) {
+        output.disconnect("the lines of MONITOR arrive faster than the server can send them");
+        return;
+      }
+      monitor
+          .loop()
+          .execute(() -> {
+            monitor.queuedBytes().addAndGet(-size);
+            if (monitors.containsKey(output)) {
+              output.push(Reply.simple(line));
+            }
+          });
+    });
   }
 
   private static String line(int database, String source, byte[][] words) {

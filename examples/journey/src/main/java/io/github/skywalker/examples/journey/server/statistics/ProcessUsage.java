@@ -31,11 +31,10 @@ public final class ProcessUsage {
   /** Returns the lines of the section "CPU". */
   public static List<String> describeProcessor() {
     return find("/proc/self/stat", ".*\\)(?: \\S+){11} (\\d+) (\\d+)")
-        .map(
-            found ->
-                List.of(
-                    "used_cpu_sys:" + seconds(found.group(2)),
-                    "used_cpu_user:" + seconds(found.group(1))))
+        .map(found ->
+            List.of(
+                "used_cpu_sys:" + seconds(found.group(2)),
+                "used_cpu_user:" + seconds(found.group(1))))
         .orElse(List.of());
   }
 

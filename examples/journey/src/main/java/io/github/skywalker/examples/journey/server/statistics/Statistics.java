@@ -175,11 +175,10 @@ public final class Statistics {
     }
     return to -> {
       to.map(shown.size());
-      shown.forEach(
-          (name, command) -> {
-            to.bulk(name);
-            command.histogram().write(to);
-          });
+      shown.forEach((name, command) -> {
+        to.bulk(name);
+        command.histogram().write(to);
+      });
     };
   }
 }

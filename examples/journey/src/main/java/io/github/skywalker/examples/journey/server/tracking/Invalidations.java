@@ -110,14 +110,13 @@ public final class Invalidations {
       to.nothing();
     }
     Map<String, Set<Bytes>> byPrefix = new TreeMap<>();
-    keys.forEach(
-        (key, prefix) -> {
-          if (prefix == null) {
-            write(Set.of(key), resp3, to);
-          } else {
-            byPrefix.computeIfAbsent(prefix, each -> new TreeSet<>()).add(key);
-          }
-        });
+    keys.forEach((key, prefix) -> {
+      if (prefix == null) {
+        write(Set.of(key), resp3, to);
+      } else {
+        byPrefix.computeIfAbsent(prefix, each -> new TreeSet<>()).add(key);
+      }
+    });
     byPrefix.values().forEach(names -> write(names, resp3, to));
   }
 

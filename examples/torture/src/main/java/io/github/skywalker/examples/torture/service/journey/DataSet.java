@@ -142,11 +142,10 @@ final class DataSet {
       activities.add(() -> use(share, random));
     }
     Random random = new Random(seed * 31 + CLIENTS);
-    activities.add(
-        () -> {
-          Thread.sleep(TRANSACTION_PAUSE_MILLIS);
-          incrementTogether(random);
-        });
+    activities.add(() -> {
+      Thread.sleep(TRANSACTION_PAUSE_MILLIS);
+      incrementTogether(random);
+    });
     return activities;
   }
 

@@ -124,19 +124,18 @@ public final class GrowthService implements ServerService {
   public List<GroupStatus> status(int node, int answerMillis) throws IOException {
     try (RedisClient client = new RedisClient(addresses, node, answerMillis)) {
       return Fields.ask(client, "REPORT").stream()
-          .map(
-              report -> {
-                boolean isMaster = report.text("isMaster").equals("true");
-                return new GroupStatus(
-                    (int) (report.number("group") % settings.groups()),
-                    0,
-                    List.of(),
-                    isMaster ? node : 0,
-                    isMaster,
-                    report.number("appliedUpTo"),
-                    (int) report.number("pending"),
-                    report.text("halted"));
-              })
+          .map(report -> {
+            boolean isMaster = report.text("isMaster").equals("true");
+            return new GroupStatus(
+                (int) (report.number("group") % settings.groups()),
+                0,
+                List.of(),
+                isMaster ? node : 0,
+                isMaster,
+                report.number("appliedUpTo"),
+                (int) report.number("pending"),
+                report.text("halted"));
+          })
           .toList();
     }
   }

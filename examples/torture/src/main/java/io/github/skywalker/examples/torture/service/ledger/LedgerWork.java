@@ -123,11 +123,10 @@ public final class LedgerWork implements Background {
     transfers.forEach(pair -> all.add(() -> pair.send(client())));
     visitors.forEach(each -> all.add(() -> each.visit(ledger::newClient)));
     for (NamedConsumer consumer : consumers) {
-      all.add(
-          () -> {
-            hasFeeds.await();
-            consumer.run();
-          });
+      all.add(() -> {
+        hasFeeds.await();
+        consumer.run();
+      });
     }
     return all;
   }

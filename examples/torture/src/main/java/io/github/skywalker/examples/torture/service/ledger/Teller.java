@@ -129,9 +129,8 @@ final class Teller {
         page = tenant.page(PREFIX, page.lastKey())) {
       found.putAll(page);
     }
-    books.forEach(
-        (account, balance) ->
-            requireEqual(account, balance.toString(), String.valueOf(found.remove(account))));
+    books.forEach((account, balance) ->
+        requireEqual(account, balance.toString(), String.valueOf(found.remove(account))));
     requireEqual("further accounts", "", lines(found));
   }
 

@@ -79,12 +79,10 @@ final class PlacementCheck {
             .allMatch(host -> !host.isUp() || holds(host.member().nodeId(), catalog));
     return layout.nodes().stream()
         .filter(host -> hosts.contains(host.member().host()))
-        .filter(
-            host -> {
-              boolean stays =
-                  hasNoSpare && isActive(host) && holds(host.member().nodeId(), catalog);
-              return host.replicas() > (stays ? 1 : 0);
-            })
+        .filter(host -> {
+          boolean stays = hasNoSpare && isActive(host) && holds(host.member().nodeId(), catalog);
+          return host.replicas() > (stays ? 1 : 0);
+        })
         .map(Layout.Host::toString)
         .collect(Collectors.joining(", "));
   }
@@ -104,10 +102,8 @@ final class PlacementCheck {
     Map<String, Integer> inZone = new TreeMap<>();
     layout
         .nodes()
-        .forEach(
-            host ->
-                inZone.merge(
-                    host.zone(), holds(host.member().nodeId(), group) ? 1 : 0, Integer::sum));
+        .forEach(host ->
+            inZone.merge(host.zone(), holds(host.member().nodeId(), group) ? 1 : 0, Integer::sum));
     return isEven(inZone.values())
         ? ""
         : "group " + group.id() + " is not spread over the zones: " + inZone;

@@ -151,18 +151,17 @@ final class ZooKeeperClient implements Closeable {
 
   Optional<Znode> get(String path) throws IOException {
     return query(GET_DATA, path)
-        .map(
-            body -> {
-              String data = Frame.getText(body);
-              int stat = body.position();
-              byte[] statBytes = new byte[body.remaining()];
-              body.get(statBytes);
-              return new Znode(
-                  data,
-                  body.getInt(stat + VERSION_OFFSET),
-                  body.getLong(stat + OWNER_OFFSET),
-                  HexFormat.of().formatHex(statBytes));
-            });
+        .map(body -> {
+          String data = Frame.getText(body);
+          int stat = body.position();
+          byte[] statBytes = new byte[body.remaining()];
+          body.get(statBytes);
+          return new Znode(
+              data,
+              body.getInt(stat + VERSION_OFFSET),
+              body.getLong(stat + OWNER_OFFSET),
+              HexFormat.of().formatHex(statBytes));
+        });
   }
 
   /** Returns the names of the children of a node; none if it does not exist. */

@@ -32,33 +32,31 @@ class PlacementCheckTest {
   private Layout layout() {
     List<Layout.Host> hosts =
         IntStream.rangeClosed(1, 6)
-            .mapToObj(
-                node ->
-                    new Layout.Host(
-                        new Member(node, "node" + node, 1),
-                        "zone-" + ManagedService.zoneOf(node),
-                        state,
-                        !down.contains(node),
-                        (int) members.values().stream().filter(of -> of.contains(node)).count(),
-                        Optional.empty(),
-                        false,
-                        Optional.empty()))
+            .mapToObj(node ->
+                new Layout.Host(
+                    new Member(node, "node" + node, 1),
+                    "zone-" + ManagedService.zoneOf(node),
+                    state,
+                    !down.contains(node),
+                    (int) members.values().stream().filter(of -> of.contains(node)).count(),
+                    Optional.empty(),
+                    false,
+                    Optional.empty()))
             .toList();
     List<Layout.Group> groups = new ArrayList<>();
-    members.forEach(
-        (id, nodes) ->
-            groups.add(
-                new Layout.Group(
-                    id,
-                    id == Catalog.GROUP ? "" : "group-" + id,
-                    "",
-                    nodes.size(),
-                    nodes.stream().map(node -> new Layout.Replica(node, votes, 0)).toList(),
-                    master,
-                    move,
-                    0,
-                    false,
-                    Optional.empty())));
+    members.forEach((id, nodes) ->
+        groups.add(
+            new Layout.Group(
+                id,
+                id == Catalog.GROUP ? "" : "group-" + id,
+                "",
+                nodes.size(),
+                nodes.stream().map(node -> new Layout.Replica(node, votes, 0)).toList(),
+                master,
+                move,
+                0,
+                false,
+                Optional.empty())));
     var roundTrip = new Layout.RoundTrip("a", "b", Duration.ofMillis(30));
     Layout layout = new Layout("id", hosts, groups, false, List.of(), List.of(roundTrip));
     assertEquals(layout, Json.GSON.fromJson(Json.GSON.toJson(layout), Layout.class));
