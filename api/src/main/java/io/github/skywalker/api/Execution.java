@@ -30,6 +30,9 @@ import java.util.Optional;
  *     The value is then empty, and the output is ignored.
  * @param validity whether the command was understood when it entered the log; see {@link
  *     StateMachine#commandCheck}
+ * @param format the {@linkplain Formats#enabled format of the cluster} when the value was proposed;
+ *     8 also stands for all older ones. It is the same on every node and after a restart. The
+ *     machines of the library change their behaviour with it, so pass it on to them.
  */
 public record Execution(
     int group,
@@ -42,7 +45,36 @@ public record Execution(
     Effects effects,
     Optional<String> sender,
     Optional<MessageReply> reply,
-    Validity validity) {
+    Validity validity,
+    int format) {
+
+  /** Creates an execution in the newest format, for the unit test of a machine. */
+  public Execution(
+      int group,
+      long instance,
+      int origin,
+      ByteBuffer value,
+      Instant time,
+      int version,
+      boolean isDiskFull,
+      Effects effects,
+      Optional<String> sender,
+      Optional<MessageReply> reply,
+      Validity validity) {
+    this(
+        group,
+        instance,
+        origin,
+        value,
+        time,
+        version,
+        isDiskFull,
+        effects,
+        sender,
+        reply,
+        validity,
+        9);
+  }
 
   /**
    * Creates the execution of a proposal, for the unit test of a machine. It has version 0, enough

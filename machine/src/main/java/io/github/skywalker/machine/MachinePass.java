@@ -167,7 +167,8 @@ record MachinePass(
               effects,
               messages == null ? Optional.empty() : messages.sender(i),
               messages == null ? Optional.empty() : messages.reply(i),
-              entry.checks().validity()));
+              entry.checks().validity(),
+              marks.isFormat9() ? 9 : 8));
     }
     return executions;
   }

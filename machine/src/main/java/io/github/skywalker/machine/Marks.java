@@ -3,16 +3,17 @@ package io.github.skywalker.machine;
 import io.github.skywalker.machine.feed.FullTargets;
 
 /**
- * The shortages of its members that the leader knew when it proposed a batch. They are part of the
- * value, so all replicas refuse the same commands and messages.
+ * The facts that the leader knew when it proposed a batch. They are part of the value, so all
+ * replicas execute it alike, and refuse the same commands and messages.
  *
  * @param isDiskFull whether the members lacked space for a larger state. Rule C15.
  * @param fullTargets the targets for whose messages a member had no more memory. Rule O9.
+ * @param isFormat9 whether the cluster had finalized format 9. Rule U8.
  */
-public record Marks(boolean isDiskFull, FullTargets fullTargets) {
-  public static final Marks NONE = new Marks(false, FullTargets.NONE);
+public record Marks(boolean isDiskFull, FullTargets fullTargets, boolean isFormat9) {
+  public static final Marks NONE = new Marks(false, FullTargets.NONE, false);
 
-  boolean isEmpty() {
-    return !isDiskFull && fullTargets.isEmpty();
+  boolean hasShortages() {
+    return isDiskFull || !fullTargets.isEmpty();
   }
 }

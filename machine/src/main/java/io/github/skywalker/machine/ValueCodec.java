@@ -39,10 +39,13 @@ final class ValueCodec {
   private static final byte FORMAT_WITH_TIME = 2;
 
   /**
-   * The format of batches with {@link Marks}: their flags, the number of full targets, and four
-   * bytes for each. The rest is as in format 2.
+   * The format of batches whose {@link Marks} have shortages: their flags, the number of full
+   * targets, and four bytes for each. The rest is as in format 2.
    */
   private static final byte FORMAT_WITH_MARKS = 3;
+
+  /** The bit in the first byte of a batch for {@link Marks#isFormat9}. */
+  private static final int FORMAT_9 = 0x40;
 
   private static final int DISK_FULL = 1;
   private static final int ALL_TARGETS_FULL = 2;
@@ -66,18 +69,24 @@ final class ValueCodec {
   /** Reads the kind and the time of a valid value. */
   static Value withoutContent(byte[] value) {
     ByteReader in = new ByteReader(value, 2);
-    if (value[0] == FORMAT_WITH_MARKS) {
-      Marks unused = getMarks(in);
-    }
-    return new Value(kindOf(value[1]), value, value[0] == FORMAT ? 0 : get(in), null);
+    Marks unused = getMarks(value, in);
+    return new Value(kindOf(value[1]), value, formatOf(value) == FORMAT ? 0 : get(in), null);
   }
 
   /** Reads the marks of a valid value. */
   static Marks marksOf(byte[] value) {
-    return value[0] == FORMAT_WITH_MARKS ? getMarks(new ByteReader(value, 2)) : Marks.NONE;
+    return getMarks(value, new ByteReader(value, 2));
   }
 
-  private static Marks getMarks(ByteReader in) {
+  private static int formatOf(byte[] value) {
+    return value[0] & ~FORMAT_9;
+  }
+
+  private static Marks getMarks(byte[] value, ByteReader in) {
+    boolean isFormat9 = (value[0] & FORMAT_9) != 0;
+    if (formatOf(value) != FORMAT_WITH_MARKS) {
+      return new Marks(false, FullTargets.NONE, isFormat9);
+    }
     int flags = getInt(in);
     if ((flags & ~(DISK_FULL | ALL_TARGETS_FULL)) != 0) {
       throw new IllegalArgumentException("the unknown marks " + flags);
@@ -87,7 +96,9 @@ final class ValueCodec {
       targets.add(in.getInt());
     }
     return new Marks(
-        (flags & DISK_FULL) != 0, new FullTargets((flags & ALL_TARGETS_FULL) != 0, targets));
+        (flags & DISK_FULL) != 0,
+        new FullTargets((flags & ALL_TARGETS_FULL) != 0, targets),
+        isFormat9);
   }
 
   private static void putMarks(ByteWriter out, Marks marks) {
@@ -106,7 +117,7 @@ final class ValueCodec {
     if (entries.isEmpty() && time == 0) {
       throw new IllegalArgumentException("A batch without a time needs at least one entry");
     }
-    boolean isMarked = !marks.isEmpty();
+    boolean isMarked = marks.hasShortages();
     boolean isExtended = isMarked || time != 0 || hasRequest(entries);
     int size = 2 + (isMarked ? sizeOfMarks(marks) : 0) + (isExtended ? size(time) : 0);
     for (int i = 0; i < entries.size(); i++) {
@@ -121,7 +132,7 @@ final class ValueCodec {
     byte[] bytes = new byte[size];
     ByteWriter out = new ByteWriter(bytes);
     byte format = isExtended ? FORMAT_WITH_TIME : FORMAT;
-    out.put(isMarked ? FORMAT_WITH_MARKS : format);
+    out.put((byte) ((isMarked ? FORMAT_WITH_MARKS : format) | (marks.isFormat9() ? FORMAT_9 : 0)));
     out.put(Value.Kind.BATCH.code());
     if (isMarked) {
       putMarks(out, marks);
@@ -252,7 +263,7 @@ final class ValueCodec {
   static Value decode(byte[] bytes) throws MalformedValueException {
     ByteReader in = new ByteReader(bytes, 0);
     try {
-      byte format = in.get();
+      int format = in.get() & ~FORMAT_9;
       if (format < FORMAT || format > FORMAT_WITH_MARKS) {
         throw new MalformedValueException(
             "value has format "
@@ -285,12 +296,12 @@ final class ValueCodec {
 
   private static Value decode(Value.Kind kind, boolean hasTime, byte[] bytes, ByteReader in)
       throws MalformedValueException {
-    if (hasTime && kind != Value.Kind.BATCH) {
-      throw new MalformedValueException("value of kind " + kind + " has a time");
+    if (bytes[0] != FORMAT && kind != Value.Kind.BATCH) {
+      throw new MalformedValueException("value of kind " + kind + " has a time or marks");
     }
     return switch (kind) {
       case BATCH -> {
-        if (bytes[0] == FORMAT_WITH_MARKS && getMarks(in).isEmpty()) {
+        if (formatOf(bytes) == FORMAT_WITH_MARKS && !getMarks(bytes, in).hasShortages()) {
           throw new MalformedValueException("value of format 3 has no marks");
         }
         long time = hasTime ? get(in) : 0;
@@ -298,7 +309,7 @@ final class ValueCodec {
             time != 0 && !in.hasRemaining()
                 ? List.of()
                 : entries(bytes, FENCED | EntryChecks.FLAGS | (hasTime ? REQUEST : 0), in);
-        if (bytes[0] == FORMAT_WITH_TIME && time == 0 && !hasRequest(entries)) {
+        if (formatOf(bytes) == FORMAT_WITH_TIME && time == 0 && !hasRequest(entries)) {
           throw new MalformedValueException(
               "value of format 2 has neither a time nor a request id");
         }

@@ -200,9 +200,10 @@ class ValueCodecTest {
       for (Marks marks :
           List.of(
               Marks.NONE,
-              new Marks(true, FullTargets.NONE),
-              new Marks(false, FullTargets.ALL),
-              new Marks(true, FullTargets.of(List.of("a", "b"))))) {
+              new Marks(true, FullTargets.NONE, false),
+              new Marks(false, FullTargets.NONE, true),
+              new Marks(false, FullTargets.ALL, false),
+              new Marks(true, FullTargets.of(List.of("a", "b")), true))) {
         Value read = Value.ofValid(Value.decode(Value.batch(entries, time, marks).bytes()).bytes());
         assertEquals(marks, read.marks());
         assertEquals(time, read.time());

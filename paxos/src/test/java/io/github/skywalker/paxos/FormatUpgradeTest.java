@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -139,6 +140,28 @@ final class FormatUpgradeTest {
       cluster.start(1);
       assertEquals(NEW, cluster.node(1).formats());
       assertEquals(Status.OK, cluster.propose(1, "after").status());
+    }
+  }
+
+  @Test
+  void aCommandKeepsTheFormatInWhichItWasProposed() throws Exception {
+    List<Integer> formats = new CopyOnWriteArrayList<>();
+    try (TestCluster cluster = new TestCluster(directory, 1, 1)) {
+      createOldDirectory(cluster, 1);
+      cluster.nodeOptions =
+          node -> node.group(cluster.group(1, 1, execution -> formats.add(execution.format())));
+      cluster.start(1).ready().join();
+      assertEquals(Status.OK, cluster.node(1).propose(1, new byte[1]).join().status());
+      assertEquals(NEW, finalizeAt(cluster, 1));
+      assertEquals(Status.OK, cluster.node(1).propose(1, new byte[1]).join().status());
+      assertEquals(List.of(8, 9), formats);
+
+      cluster.stop(1);
+      formats.clear();
+      cluster.start(1);
+
+      await(() -> formats.size() == 2);
+      assertEquals(List.of(8, 9), formats);
     }
   }
 

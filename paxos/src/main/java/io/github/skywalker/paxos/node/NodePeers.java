@@ -116,7 +116,7 @@ public final class NodePeers {
     this.facts =
         new FactReader(
             resources.nodeId(), open.readOnly(), hosted, grants, clock, grants::isWitness);
-    this.shortages = new Shortages(facts::isUp);
+    this.shortages = new Shortages(facts::isUp, storage.directory()::finalizedFormat);
     this.fullDisks = shortages.disks();
     this.cluster = new JoinedCluster(storage.directory(), options);
     this.admission = new PeerAdmission(resources, exclusion, grants, cluster);

@@ -128,7 +128,7 @@ public final class Plain {
 
   /** Returns the object of a node that knows of no shortage. */
   public static Shortages shortages() {
-    return new Shortages(node -> true);
+    return new Shortages(node -> true, () -> 8);
   }
 
   /** Returns the clocks of a node that has heard the same time from the nodes 1 to 9. */

@@ -184,7 +184,7 @@ public final class Codecs<C, Q, R> {
   public C commandOf(MessageReply reply) throws IOException {
     try {
       return commands.decode(reply.command());
-    } catch (RuntimeException invalid) { // A refusal by the codec would drop the reply silently.
+    } catch (RuntimeException invalid) { // Also a refusal by the codec.
       throw new IOException(
           "The command for "
               + reply.target()

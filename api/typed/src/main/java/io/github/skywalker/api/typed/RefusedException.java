@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A machine has refused a command or a query. The machine throws it, and the caller receives it
- * from {@link Codecs#result}, with the same message. The group continues.
+ * from {@link Codecs#result}, with the same message. The group continues. The reply to a message
+ * cannot be refused; see {@link TypedMachine#replied}.
  */
 public final class RefusedException extends RuntimeException {
 

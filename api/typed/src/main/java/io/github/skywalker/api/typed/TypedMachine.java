@@ -60,7 +60,8 @@ public abstract class TypedMachine<C, Q, R> implements QueryMachine, RefusingMac
   /**
    * Takes the result of a message that this machine has sent. Default: does nothing.
    *
-   * @throws Exception as {@link #apply}; nobody receives a refusal
+   * @throws Exception halts the group, as in {@link StateMachine#execute}. So does a {@link
+   *     RefusedException}, because the reply would be lost.
    */
   protected void replied(MessageReply reply, Execution execution) throws Exception {}
 
@@ -72,13 +73,13 @@ public abstract class TypedMachine<C, Q, R> implements QueryMachine, RefusingMac
 
   @Override
   public final byte[] execute(Execution execution) throws Exception {
+    if (execution.reply().isPresent()) {
+      takeReply(execution.reply().get(), execution);
+      return new byte[0];
+    }
     R result;
     int savepoint = execution.effects().savepoint();
     try {
-      if (execution.reply().isPresent()) {
-        replied(execution.reply().get(), execution);
-        return new byte[0];
-      }
       result = apply(commandOf(execution), execution);
     } catch (RefusedException refusal) {
       execution.effects().rollBack(savepoint);
@@ -87,6 +88,28 @@ public abstract class TypedMachine<C, Q, R> implements QueryMachine, RefusingMac
           : codecs.encodeRefusal(refusal);
     }
     return codecs.encodeResult(result);
+  }
+
+  private void takeReply(MessageReply reply, Execution execution) throws Exception {
+    int savepoint = execution.effects().savepoint();
+    try {
+      replied(reply, execution);
+    } catch (RefusedException refusal) {
+      if (execution.format() >= 9) {
+        throw new IllegalStateException(
+            "The machine has refused a reply, which would lose its effect. Start the node with a"
+                + " release that takes each reply, and reads a refusal of the target with"
+                + " Codecs.fateOf. The reason was: "
+                + refusal.getMessage(),
+            refusal);
+      }
+      execution.effects().rollBack(savepoint);
+      log.error(
+          "Group {}: the machine has refused a reply at instance {}, so its effect is lost. After"
+              + " the upgrade is finalized, such a refusal stops the group.",
+          execution.group(),
+          execution.instance());
+    }
   }
 
   @Override

@@ -156,7 +156,8 @@ public abstract class RocksMachine<C, Q, R>
    * Takes the result of a message that this machine has sent. Its changes are stored also on a full
    * disk. Default: does nothing.
    *
-   * @throws Exception as {@link #apply}; nobody receives a refusal
+   * @throws Exception halts the group, as in {@link StateMachine#execute}. So does a {@link
+   *     RefusedException}, because the reply would be lost.
    */
   protected void replied(MessageReply reply, KeyValueStore state, Execution execution)
       throws Exception {}

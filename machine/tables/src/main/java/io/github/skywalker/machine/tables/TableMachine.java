@@ -46,10 +46,10 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>The functions must be deterministic, as described for {@link StateMachine}. A function that
- * throws {@link RefusedException} changes nothing, and emits and sends nothing. Any other exception
- * fails a query, and otherwise halts the group, as in {@link StateMachine#execute}. While {@link
- * Execution#isDiskFull}, a command that makes the state larger is refused.
+ * <p>The functions must be deterministic, as described for {@link StateMachine}. A command or timer
+ * that throws {@link RefusedException} changes nothing, and emits and sends nothing. Any other
+ * exception fails a query, and otherwise halts the group, as in {@link StateMachine#execute}. While
+ * {@link Execution#isDiskFull}, a command that makes the state larger is refused.
  *
  * <p>This class keeps the state in memory, and provides checkpoints and digests. A {@link
  * RocksTableMachine} keeps the state of the same subclass on disk. A subclass may override {@link
@@ -128,7 +128,10 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
     declared.addQuery(type, requireNonNull(function, "function"));
   }
 
-  /** Declares the function that takes the results of the messages that this machine has sent. */
+  /**
+   * Declares the function that takes the results of the messages that this machine has sent. It
+   * cannot refuse a result: a {@link RefusedException} halts the group, like any other exception.
+   */
   protected final void onReply(Consumer<MessageReply> function) {
     declared.setOnReply(requireNonNull(function, "function"));
   }

@@ -32,6 +32,7 @@ final class BothStores implements AutoCloseable {
   RocksTableMachine rocks;
   Instant now = START;
   boolean isDiskFull;
+  int format = 9;
 
   private final RecordingEffects effectsOnRocks = new RecordingEffects(0);
   private final Scripted onRocks = new Scripted();
@@ -73,7 +74,18 @@ final class BothStores implements AutoCloseable {
   private Execution execution(byte[] command, RecordingEffects to, Optional<MessageReply> reply) {
     ByteBuffer value = ByteBuffer.wrap(command);
     return new Execution(
-        1, instance, 1, value, now, 0, isDiskFull, to, Optional.empty(), reply, Validity.UNCHECKED);
+        1,
+        instance,
+        1,
+        value,
+        now,
+        0,
+        isDiskFull,
+        to,
+        Optional.empty(),
+        reply,
+        Validity.UNCHECKED,
+        format);
   }
 
   String ask(Function<Scripted, Object> script) throws Exception {

@@ -3,6 +3,7 @@ package io.github.skywalker.machine.tables;
 import io.github.skywalker.api.records.Command;
 import io.github.skywalker.api.records.Query;
 import io.github.skywalker.api.records.Service;
+import io.github.skywalker.api.typed.RefusedException;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
@@ -15,6 +16,9 @@ final class Scripted extends TableMachine {
   record RowKey(String tenant, int number) {}
 
   static final Service SERVICE = Service.of(Run.class, Ask.class).withVersion(2);
+
+  /** The machine refuses the replies of this group. */
+  static final String REFUSED_TARGET = "refused";
 
   transient Function<Scripted, Object> script = machine -> "";
   transient BiConsumer<Scripted, String> onDue = (machine, key) -> {};
@@ -30,7 +34,13 @@ final class Scripted extends TableMachine {
     super(SERVICE);
     onCommand(Run.class, run -> String.valueOf(script.apply(this)));
     onQuery(Ask.class, ask -> String.valueOf(script.apply(this)));
-    onReply(reply -> append("reply of " + reply.target()));
+    onReply(reply -> {
+      append("reply of " + reply.target());
+      if (reply.target().equals(REFUSED_TARGET)) {
+        effects().emit(new byte[0], new byte[0]);
+        throw new RefusedException("locked");
+      }
+    });
   }
 
   void append(String line) {

@@ -7,10 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.MessageReply;
+import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.machine.rocksdb.RocksDatabase;
 import io.github.skywalker.machine.tables.Scripted.RowKey;
+import io.github.skywalker.testkit.RecordingEffects;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -225,6 +228,34 @@ final class TableTest {
 
     assertEquals("Optional[two]", both.ask(machine -> machine.rows.get(A)));
     assertEquals("[reply of b]", both.log());
+  }
+
+  @Test
+  void aRefusedReplyStopsTheMachineInBothStores() {
+    RecordingEffects effects = new RecordingEffects(0);
+    var sent = new RecordingEffects.Message(Scripted.REFUSED_TARGET, new byte[0]);
+    Execution reply = effects.reply(sent, MessageReply.Outcome.NO_GROUP, new byte[0]);
+
+    for (StateMachine machine : List.of(both.memory, both.rocks)) {
+      String text =
+          assertThrows(IllegalStateException.class, () -> machine.execute(reply)).toString();
+      assertTrue(text.contains("refused a reply") && text.contains("locked"), text);
+    }
+    assertEquals(0, both.rocks.executedUpTo());
+  }
+
+  @Test
+  void aRefusedReplyInFormat8HasNoEffectAsInItsRelease() throws Exception {
+    both.format = 8;
+
+    both.execute(
+        new byte[0],
+        Optional.of(
+            new MessageReply(
+                Scripted.REFUSED_TARGET, new byte[0], MessageReply.Outcome.NO_GROUP, new byte[0])));
+
+    assertEquals("[]", both.log());
+    assertEquals(List.of(), both.effects.events());
   }
 
   @Test

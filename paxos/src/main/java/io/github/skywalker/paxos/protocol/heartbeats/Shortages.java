@@ -5,22 +5,25 @@ import io.github.skywalker.machine.feed.FullTargets;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
+import java.util.function.IntSupplier;
 
 /**
  * The disk space and the memory for messages that nodes lack: this node, and others as far as their
- * heartbeats have told it. Leaders take the marks of new batches from here. Rules C15, O9.
+ * heartbeats have told it. Leaders take the marks of new batches from here. Rules C15, O9, U8.
  *
  * <p>All groups of a node share this object. Thread: any.
  */
 public final class Shortages {
   private final IntPredicate isUp;
+  private final IntSupplier finalizedFormat;
   private final FullDisks disks;
 
   /** Has only the nodes with full targets. */
   private final Map<Integer, FullTargets> targets = new ConcurrentHashMap<>();
 
-  /** See {@link FullDisks#FullDisks} for the parameter. */
-  public Shortages(IntPredicate isUp) {
+  /** See {@link FullDisks#FullDisks} for the first parameter. */
+  public Shortages(IntPredicate isUp, IntSupplier finalizedFormat) {
+    this.finalizedFormat = finalizedFormat;
     this.isUp = isUp;
     this.disks = new FullDisks(isUp);
   }
@@ -46,6 +49,6 @@ public final class Shortages {
         full = isUp.test(member) ? full.and(fullTargets(member)) : full;
       }
     }
-    return new Marks(disks.stopGrowthOf(members), full);
+    return new Marks(disks.stopGrowthOf(members), full, finalizedFormat.getAsInt() >= 9);
   }
 }

@@ -11,7 +11,7 @@ final class ShortagesTest {
   @Test
   void aBatchNamesTheFullTargetsOfTheMembersThatAreHeard() {
     int[] members = {1, 2, 3};
-    Shortages shortages = new Shortages(node -> node != 3);
+    Shortages shortages = new Shortages(node -> node != 3, () -> 9);
     for (int node = 1; node <= 4; node++) {
       shortages.setFullTargets(node, FullTargets.of(List.of("t" + node)));
     }

@@ -145,7 +145,8 @@ public final class RoutedProposal {
         Effects.NONE,
         Optional.empty(),
         Optional.empty(),
-        Validity.UNCHECKED);
+        Validity.UNCHECKED,
+        whole.format());
   }
 
   private static boolean accepts(@Nullable SlotState state, int scope, long fence) {
