@@ -25,7 +25,8 @@ final class CborReader {
   /** Stands for malformed bytes in a decoded text. */
   private static final int REPLACEMENT = 0xFFFD;
 
-  private final Limits limits = new Limits();
+  final Limits limits;
+
   private final byte[] bytes;
   private final int end;
   private int position;
@@ -33,7 +34,13 @@ final class CborReader {
   private int arrays;
 
   CborReader(byte[] bytes, int start, int end) {
+    this(bytes, start, end, Limits.NO_VERSION);
+  }
+
+  /** Creates a reader that limits the fields of a version. */
+  CborReader(byte[] bytes, int start, int end, int limitedVersion) {
     Limits.checkBytes(end - start);
+    this.limits = new Limits(limitedVersion);
     this.bytes = bytes;
     this.position = start;
     this.end = end;

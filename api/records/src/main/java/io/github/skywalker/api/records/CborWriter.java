@@ -45,13 +45,20 @@ final class CborWriter implements AutoCloseable {
   private static final ThreadLocal<byte[][]> SPARE =
       ThreadLocal.withInitial(() -> new byte[][] {NO_BYTES});
 
-  private final Limits limits = new Limits();
+  final Limits limits;
+
   private final byte[][] spare = SPARE.get();
   private byte[] bytes = spare[0];
   private int size;
   private int version;
 
   CborWriter() {
+    this(Limits.NO_VERSION);
+  }
+
+  /** Creates a writer that limits the fields of a version. */
+  CborWriter(int limitedVersion) {
+    limits = new Limits(limitedVersion);
     spare[0] = NO_BYTES; // The accessor of a record may use a codec too.
   }
 

@@ -1,6 +1,7 @@
 package io.github.skywalker.api.records;
 
 import io.github.skywalker.api.typed.Codec;
+import io.github.skywalker.api.typed.RefusedException;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.function.Function;
@@ -32,6 +33,12 @@ public final class RecordCodec<T> implements Codec<T> {
 
   /** The most numbers, texts, records and collections in one value. */
   public static final int MAX_PARTS = 500_000;
+
+  /**
+   * The most fields of all records in a new command, query or row, including the empty ones. It
+   * bounds the memory of the decoded value.
+   */
+  public static final int MAX_FIELDS = 2_000_000;
 
   /** The most levels of one value. A sealed interface and a map take two each. */
   public static final int MAX_DEPTH = 64;
@@ -113,7 +120,7 @@ public final class RecordCodec<T> implements Codec<T> {
    * @throws IllegalArgumentException if the value cannot be encoded
    */
   public int versionOf(T value) {
-    return version == 0 ? 0 : write(value, CborWriter::version);
+    return version == 0 ? 0 : write(value, Limits.NO_VERSION, CborWriter::version);
   }
 
   /**
@@ -126,12 +133,23 @@ public final class RecordCodec<T> implements Codec<T> {
     return encodeAny(value);
   }
 
-  byte[] encodeAny(@Nullable Object value) {
-    return write(value, CborWriter::toBytes);
+  /**
+   * Like {@link #encode}, for a value that a machine stores. It also applies {@link #MAX_FIELDS}.
+   *
+   * @param groupVersion fields with a higher {@link Since} do not count, so that all releases in
+   *     the group refuse the same values
+   * @throws RefusedException if the value has too many fields
+   */
+  public byte[] encodeToStore(T value, int groupVersion) {
+    return write(value, groupVersion, CborWriter::toBytes);
   }
 
-  private <R> R write(@Nullable Object value, Function<CborWriter, R> result) {
-    try (CborWriter out = new CborWriter()) {
+  byte[] encodeAny(@Nullable Object value) {
+    return write(value, Limits.NO_VERSION, CborWriter::toBytes);
+  }
+
+  private <R> R write(@Nullable Object value, int limitedVersion, Function<CborWriter, R> result) {
+    try (CborWriter out = new CborWriter(limitedVersion)) {
       out.write(shape, value);
       return result.apply(out);
     } catch (Mismatch mismatch) {
@@ -143,13 +161,27 @@ public final class RecordCodec<T> implements Codec<T> {
    * Returns the value that has exactly these bytes. So decoding never drops or changes a part.
    *
    * @throws IOException if no value has them, as with an unknown field, constant or type
-   * @throws io.github.skywalker.api.typed.RefusedException if the constructor of a record throws it
+   * @throws RefusedException if the constructor of a record throws it
    */
   @Override
-  @SuppressWarnings({"unchecked", "NullAway"}) // The shape is that of T, and only Void is null.
   public T decode(byte[] bytes) throws IOException {
+    return read(bytes, Limits.NO_VERSION);
+  }
+
+  /**
+   * Like {@link #decode}, for the bytes of a caller.
+   *
+   * @throws RefusedException also if the value exceeds {@link #MAX_FIELDS}
+   */
+  @Override
+  public T decodeRequest(byte[] bytes) throws IOException {
+    return read(bytes, version);
+  }
+
+  @SuppressWarnings({"unchecked", "NullAway"}) // The shape is that of T, and only Void is null.
+  private T read(byte[] bytes, int limitedVersion) throws IOException {
     try {
-      CborReader in = new CborReader(bytes, 0, bytes.length);
+      CborReader in = new CborReader(bytes, 0, bytes.length, limitedVersion);
       Object value = shape.read(in);
       if (!in.isExact() && !hasBytes(value, bytes)) {
         throw new Mismatch(

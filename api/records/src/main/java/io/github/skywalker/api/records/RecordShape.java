@@ -69,6 +69,7 @@ final class RecordShape implements Shape {
   @Override
   public void write(Object value, CborWriter out) {
     Object record = Shapes.cast(type, value);
+    out.limits.count(sorted);
     @Nullable Object[] values = new Object[sorted.length];
     int written = 0;
     for (int i = 0; i < sorted.length; i++) {
@@ -106,6 +107,7 @@ final class RecordShape implements Shape {
 
   @Override
   public Object read(CborReader in) {
+    in.limits.count(sorted);
     @Nullable Object[] values = new Object[sorted.length];
     Arrays.fill(values, ABSENT);
     int arraysBefore = in.arrays();

@@ -8,18 +8,29 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.github.skywalker.api.CommandCheck;
+import io.github.skywalker.api.Effects;
+import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.Validity;
+import io.github.skywalker.api.typed.RefusedException;
+import io.github.skywalker.api.typed.TypedMachine;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -128,6 +139,101 @@ class CostOfDecodingTest {
     IOException failure = assertThrows(IOException.class, () -> codec.decode(bytes));
 
     assertTrue(failure.toString().contains("500000 parts"), failure::toString);
+  }
+
+  record Wide(long a, long b, long c, long d, long e, long f, long g, long h, long i, long j) {}
+
+  record Wider(
+      long a,
+      long b,
+      long c,
+      long d,
+      long e,
+      long f,
+      long g,
+      long h,
+      long i,
+      long j,
+      @Since(1) long k) {}
+
+  record Count(List<Wide> all) implements Command<Integer>, Query<Integer> {}
+
+  private static final Service COUNTING = Service.of(Count.class);
+  private static final Wide EMPTY = new Wide(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+
+  private static final class Counter extends TypedMachine<Command<?>, Query<?>, Result> {
+    Counter() {
+      super(COUNTING.codecs());
+    }
+
+    @Override
+    protected Result apply(Command<?> command, Execution execution) {
+      return answer((Count) command);
+    }
+
+    @Override
+    protected Result answer(Query<?> query) {
+      return COUNTING.result((Query<Integer>) (Count) query, ((Count) query).all().size());
+    }
+  }
+
+  /** Returns the bytes of a command or query with so many empty records. */
+  private static byte[] count(int records) {
+    return COUNTING.codecs().command(new Count(Collections.nCopies(records, EMPTY)));
+  }
+
+  private static int countOf(byte[] output) {
+    return COUNTING.resultOf((Query<Integer>) new Count(List.of()), output);
+  }
+
+  private static int execute(byte[] command, Validity validity) throws Exception {
+    return countOf(
+        new Counter()
+            .execute(
+                new Execution(
+                    1,
+                    1,
+                    1,
+                    ByteBuffer.wrap(command),
+                    Instant.EPOCH,
+                    0,
+                    false,
+                    Effects.NONE,
+                    Optional.empty(),
+                    Optional.empty(),
+                    validity)));
+  }
+
+  @Test
+  void aCommandOrQueryWithTooManyEmptyFieldsIsRefused() throws Exception {
+    CommandCheck check = new Counter().commandCheck().orElseThrow();
+    byte[] tooLarge = count(200_000);
+
+    assertTrue(check.isValid(count(199_999)));
+    assertFalse(check.isValid(tooLarge));
+    for (Executable request :
+        List.<Executable>of(
+            () -> execute(tooLarge, Validity.INVALID),
+            () -> countOf(new Counter().query(tooLarge)))) {
+      String reason = assertThrows(RefusedException.class, request).toString();
+      assertTrue(reason.contains("more than 2000000 fields"), reason);
+    }
+    assertEquals(Optional.empty(), COUNTING.codecs().queryOf(tooLarge));
+  }
+
+  @Test
+  void aCommandThatIsInTheLogAlreadyHasNoLimitOnFields() throws Exception {
+    assertEquals(200_000, execute(count(200_000), Validity.VALID));
+    assertEquals(200_000, execute(count(200_000), Validity.UNCHECKED));
+  }
+
+  @Test
+  void aNewFieldCountsOnlyWhenTheGroupHasItsVersion() {
+    RecordCodec<List<Wider>> codec = RecordCodec.of(new TypeOf<List<Wider>>() {});
+    List<Wider> row = Collections.nCopies(200_000, new Wider(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0));
+
+    assertEquals(200_005, codec.encodeToStore(row, 0).length);
+    assertThrows(RefusedException.class, () -> codec.encodeToStore(row, 1));
   }
 
   /** A record without any field takes one byte. */

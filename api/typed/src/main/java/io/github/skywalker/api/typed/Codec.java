@@ -27,6 +27,18 @@ public interface Codec<T> {
   T decode(byte[] bytes) throws IOException;
 
   /**
+   * Decodes a query, or a command that has not entered the log yet. So it may have stricter limits
+   * than {@link #decode}, which must accept all that an earlier release has stored. Default: calls
+   * that method.
+   *
+   * @throws IOException as {@link #decode}
+   * @throws RefusedException to give the caller a reason
+   */
+  default T decodeRequest(byte[] bytes) throws IOException {
+    return decode(bytes);
+  }
+
+  /**
    * Returns whether one machine may call this codec on several threads at once, to check new
    * commands while it executes others. Default: false, so that it uses a lock.
    */

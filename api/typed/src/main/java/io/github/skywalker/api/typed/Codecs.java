@@ -106,7 +106,7 @@ public final class Codecs<C, Q, R> {
   /** Returns whether the codec decodes a command. */
   boolean isCommand(byte[] bytes) {
     try {
-      C unused = commands.decode(bytes);
+      C unused = commands.decodeRequest(bytes);
       return true;
     } catch (IOException | RuntimeException invalid) {
       return false; // The machine logs the error when it refuses the command.
@@ -216,7 +216,7 @@ public final class Codecs<C, Q, R> {
    */
   public Optional<Q> queryOf(byte[] question) {
     try {
-      return Optional.ofNullable(queries.decode(question));
+      return Optional.ofNullable(queries.decodeRequest(question));
     } catch (IOException | RuntimeException invalid) {
       return Optional.empty();
     }

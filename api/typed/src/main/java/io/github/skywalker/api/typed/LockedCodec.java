@@ -22,4 +22,11 @@ record LockedCodec<T>(Codec<T> codec, Object lock) implements Codec<T> {
       return codec.decode(bytes);
     }
   }
+
+  @Override
+  public T decodeRequest(byte[] bytes) throws IOException {
+    synchronized (lock) {
+      return codec.decodeRequest(bytes);
+    }
+  }
 }

@@ -145,7 +145,7 @@ public abstract class TypedMachine<C, Q, R> implements QueryMachine, RefusingMac
   /** Decodes the command only to find a reason that the codec gives to its caller. */
   private RefusedException refusalOfInvalid(byte[] command) {
     try {
-      C unused = codecs.commands.decode(command);
+      C unused = codecs.commands.decodeRequest(command);
       return undecodable("command", command.length);
     } catch (IOException | RuntimeException | StackOverflowError invalid) {
       return refusal("command", command.length, invalid);
@@ -166,7 +166,7 @@ public abstract class TypedMachine<C, Q, R> implements QueryMachine, RefusingMac
 
   private Q queryOf(byte[] question) {
     try {
-      return codecs.queries.decode(question);
+      return codecs.queries.decodeRequest(question);
     } catch (IOException | RuntimeException invalid) {
       throw refusal("query", question.length, invalid);
     }

@@ -97,7 +97,8 @@ final class Calls {
   }
 
   private static Transaction.Cause causeOf(Execution execution) {
-    return new Transaction.Cause(execution.time(), execution.effects(), execution.sender());
+    return new Transaction.Cause(
+        execution.time(), execution.effects(), execution.sender(), execution.format());
   }
 
   private void change(Transaction transaction, Runnable function) {
@@ -119,7 +120,7 @@ final class Calls {
 
   /** Fires the first timers that are due, each in a step of its own. */
   void fireTimers(Instant time, Effects effects, Steps steps) throws Exception {
-    Transaction.Cause cause = new Transaction.Cause(time, effects, Optional.empty());
+    Transaction.Cause cause = new Transaction.Cause(time, effects, Optional.empty(), 8);
     Map<String, FiredTimers> byName = new TreeMap<>();
     wakeUpBytes = 0;
     for (int fired = 0;

@@ -98,8 +98,12 @@ public final class Table<K, V> {
 
   /** Encodes a value without regard to the version of a group. */
   byte[] encodeAny(V value) {
+    return bytesOf(value, false);
+  }
+
+  private byte[] bytesOf(V value, boolean limitsFields) {
     try {
-      return values.encode(value);
+      return limitsFields ? values.encodeToStore(value, calls.groupVersion) : values.encode(value);
     } catch (IllegalArgumentException invalid) {
       throw new RefusedException(
           "A row of \"" + name + "\" cannot be stored: " + invalid.getMessage());
@@ -107,7 +111,7 @@ public final class Table<K, V> {
   }
 
   private byte[] encode(V value) {
-    byte[] bytes = encodeAny(value);
+    byte[] bytes = bytesOf(value, calls.present().cause().format() >= 9);
     int version = calls.groupVersion;
     if (values.version() > version && values.versionOf(value) > version) {
       throw new IllegalStateException(

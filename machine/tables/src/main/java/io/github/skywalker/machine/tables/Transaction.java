@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkState;
 
 import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Effects;
+import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.typed.RefusedException;
 import java.time.Instant;
 import java.util.List;
@@ -25,8 +26,8 @@ final class Transaction {
 
   private static final byte[] NOTHING = {};
 
-  /** The circumstances of a call that may change the state. */
-  record Cause(Instant time, Effects effects, Optional<String> sender) {}
+  /** The circumstances of a call that may change the state, as in an {@link Execution}. */
+  record Cause(Instant time, Effects effects, Optional<String> sender, int format) {}
 
   final Store store;
 

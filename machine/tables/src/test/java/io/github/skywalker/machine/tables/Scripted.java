@@ -3,7 +3,10 @@ package io.github.skywalker.machine.tables;
 import io.github.skywalker.api.records.Command;
 import io.github.skywalker.api.records.Query;
 import io.github.skywalker.api.records.Service;
+import io.github.skywalker.api.records.TypeOf;
 import io.github.skywalker.api.typed.RefusedException;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
@@ -14,6 +17,12 @@ final class Scripted extends TableMachine {
   record Ask() implements Query<String> {}
 
   record RowKey(String tenant, int number) {}
+
+  record Wide(long a, long b, long c, long d, long e, long f, long g, long h, long i, long j) {}
+
+  /** Has more fields than a new row may have. */
+  static final List<Wide> TOO_WIDE =
+      Collections.nCopies(200_001, new Wide(0, 0, 0, 0, 0, 0, 0, 0, 0, 0));
 
   static final Service SERVICE = Service.of(Run.class, Ask.class).withVersion(2);
 
@@ -27,6 +36,9 @@ final class Scripted extends TableMachine {
 
   /** Its name begins with that of the other table. */
   final Table<Integer, String> log = table("rows2", Integer.class, String.class);
+
+  final Table<Integer, List<Wide>> lists =
+      table("lists", Integer.class, new TypeOf<List<Wide>>() {});
 
   final Timers<String> timers = timers("timers", String.class, key -> onDue.accept(this, key));
 

@@ -231,6 +231,17 @@ final class TableTest {
   }
 
   @Test
+  void aRowWithTooManyFieldsIsRefusedAndOneOfFormat8StaysReadable() throws Exception {
+    both.format = 8;
+    both.run(machine -> machine.lists.put(1, Scripted.TOO_WIDE));
+    both.format = 9;
+
+    assertTrue(
+        refusal(machine -> machine.lists.put(2, Scripted.TOO_WIDE)).contains("2000000 fields"));
+    assertEquals("200001", both.call(machine -> machine.lists.get(1).orElseThrow().size()));
+  }
+
+  @Test
   void aRefusedReplyStopsTheMachineInBothStores() {
     RecordingEffects effects = new RecordingEffects(0);
     var sent = new RecordingEffects.Message(Scripted.REFUSED_TARGET, new byte[0]);
