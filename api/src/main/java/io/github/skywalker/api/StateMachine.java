@@ -186,6 +186,20 @@ public interface StateMachine {
   }
 
   /**
+   * Like {@link #wakeUp(Instant, Effects)}, which it calls by default, for a machine that must
+   * finish all due work before the next command or query. Each call should do a part that takes
+   * less than a second. A class that only passes the calls on to another machine should pass this
+   * call on, too.
+   *
+   * @param format as in {@link Execution#format}. A node of 0.8.0 calls the other method instead.
+   * @return whether the node must call this method again at once. Default: false.
+   */
+  default boolean wakeUpStep(Instant time, Effects effects, int format) throws Exception {
+    wakeUp(time, effects);
+    return false;
+  }
+
+  /**
    * Called at the end of an instance in which {@link #wakeUp} was called, after the executions of
    * that instance, if it has any. A machine that stores its own state can now store the effects of
    * the wake-up, with this instance as its {@link #executedUpTo}. Default: does nothing.

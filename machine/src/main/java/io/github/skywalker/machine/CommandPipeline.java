@@ -158,7 +158,7 @@ public final class CommandPipeline {
     }
     Instant now = Instant.ofEpochMilli(time);
     feed.begin(instance, versions, value.marks());
-    List<StateMachine> woken = wakeUps.begin(instance, now);
+    List<StateMachine> woken = wakeUps.begin(instance, now, value.marks().format());
     sessions.expire(time);
     MachineVersions next = versions.after(value.entries(), verdicts);
     versions.requireSupported(next, machines);

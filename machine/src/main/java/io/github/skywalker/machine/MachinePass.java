@@ -168,7 +168,7 @@ record MachinePass(
               messages == null ? Optional.empty() : messages.sender(i),
               messages == null ? Optional.empty() : messages.reply(i),
               entry.checks().validity(),
-              marks.isFormat9() ? 9 : 8));
+              marks.format()));
     }
     return executions;
   }

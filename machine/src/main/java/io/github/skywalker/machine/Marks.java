@@ -13,6 +13,11 @@ import io.github.skywalker.machine.feed.FullTargets;
 public record Marks(boolean isDiskFull, FullTargets fullTargets, boolean isFormat9) {
   public static final Marks NONE = new Marks(false, FullTargets.NONE, false);
 
+  /** See {@link io.github.skywalker.api.Execution#format}. */
+  int format() {
+    return isFormat9 ? 9 : 8;
+  }
+
   boolean hasShortages() {
     return isDiskFull || !fullTargets.isEmpty();
   }

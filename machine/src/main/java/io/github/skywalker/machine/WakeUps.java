@@ -41,8 +41,8 @@ final class WakeUps {
     timed = timedOf(machines);
   }
 
-  /** Calls {@link StateMachine#wakeUp} of each machine that is due, and returns these. */
-  List<StateMachine> begin(long instance, Instant now) throws ExecutionFailedException {
+  /** Calls {@link StateMachine#wakeUpStep} of each machine that is due, and returns these. */
+  List<StateMachine> begin(long instance, Instant now, int format) throws ExecutionFailedException {
     if (timed.isEmpty() || now.toEpochMilli() < wakeUpAt || now.toEpochMilli() == 0) {
       return List.of();
     }
@@ -56,7 +56,10 @@ final class WakeUps {
       try {
         Optional<Instant> due = machine.wakeUpTime();
         if (due.isPresent() && !due.get().isAfter(now)) {
-          machine.wakeUp(now, machines.feed().effectsOf(id));
+          while (machine.wakeUpStep(now, machines.feed().effectsOf(id), format)
+              && !machines.areStopped()) {
+            calls.begin(id); // Many steps are no call that hangs.
+          }
           woken.add(machine);
         }
       } catch (Throwable fault) {

@@ -405,7 +405,8 @@ public abstract class RocksMachine<C, Q, R>
   /**
    * Does work that is due, like {@link StateMachine#wakeUp(Instant, Effects)}. The limits of a
    * command apply, so do at most some thousand items. The rest gets further calls, with pauses that
-   * grow to a second. The changes are stored also on a full disk.
+   * grow to a second, or at once if {@link #wakeUpStep} asks for them. The changes are stored also
+   * on a full disk.
    *
    * @throws RefusedException drops the changes and effects of this call, and is logged
    * @throws Exception any other exception halts the group, as in {@link StateMachine#execute}

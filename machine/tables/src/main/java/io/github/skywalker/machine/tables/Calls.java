@@ -29,7 +29,7 @@ final class Calls {
   private static final Logger log = LoggerFactory.getLogger(Calls.class);
 
   // These numbers affect the state, so all releases must agree on them.
-  private static final int TIMERS_PER_WAKE_UP = 10_000;
+  private static final int TIMERS_PER_CALL = 10_000;
   private static final long RETRY_MILLIS = 60_000;
 
   /** The state of a machine during a wake-up. */
@@ -118,18 +118,20 @@ final class Calls {
         : Optional.of(Instant.ofEpochMilli(Layout.millisOfDue(nextDue)));
   }
 
-  /** Fires the first timers that are due, each in a step of its own. */
-  void fireTimers(Instant time, Effects effects, Steps steps) throws Exception {
-    Transaction.Cause cause = new Transaction.Cause(time, effects, Optional.empty(), 8);
+  /**
+   * Fires the first timers that are due, each in a step of its own.
+   *
+   * @return whether further ones must fire before any other call. In format 8, they wait for the
+   *     next instance.
+   */
+  boolean fireTimers(Instant time, Effects effects, int format, Steps steps) throws Exception {
+    Transaction.Cause cause = new Transaction.Cause(time, effects, Optional.empty(), format);
     Map<String, FiredTimers> byName = new TreeMap<>();
     wakeUpBytes = 0;
+    byte[] due = firstDue(time, steps);
     for (int fired = 0;
-        fired < TIMERS_PER_WAKE_UP && wakeUpBytes < Transaction.MAX_BYTES;
+        due != null && fired < TIMERS_PER_CALL && wakeUpBytes < Transaction.MAX_BYTES;
         fired++) {
-      byte[] due = steps.nextDue();
-      if (due == null || Layout.millisOfDue(due) > time.toEpochMilli()) {
-        break;
-      }
       byte[] timer = Layout.timerOfDue(due);
       String name = Layout.nameOf(timer);
       int savepoint = effects.savepoint();
@@ -142,6 +144,7 @@ final class Calls {
         String reason = String.valueOf(refusal.getMessage());
         byName.merge(name, new FiredTimers(name, 0, 1, reason), FiredTimers::plus);
       }
+      due = firstDue(time, steps);
     }
     firedTimers = List.copyOf(byName.values());
     for (FiredTimers timers : firedTimers) {
@@ -154,6 +157,12 @@ final class Calls {
             CharMatcher.javaIsoControl().replaceFrom(timers.firstRefusal(), ' '));
       }
     }
+    return due != null && format >= 9;
+  }
+
+  private static byte @Nullable [] firstDue(Instant time, Steps steps) {
+    byte[] next = steps.nextDue();
+    return next != null && Layout.millisOfDue(next) <= time.toEpochMilli() ? next : null;
   }
 
   private void fire(byte[] timer, Transaction transaction) {

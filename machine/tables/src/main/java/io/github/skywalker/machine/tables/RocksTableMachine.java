@@ -183,12 +183,19 @@ public final class RocksTableMachine extends RocksMachine<Command<?>, Query<?>, 
     return calls.firedTimers;
   }
 
-  /** Makes each step a wake-up of the superclass, so that a refusal drops only that step. */
+  /** Behaves as in format 8, because the caller may be executing an old log. */
   @Override
   public void wakeUp(Instant time, Effects effects) throws Exception {
-    calls.fireTimers(
+    var unused = wakeUpStep(time, effects, 8);
+  }
+
+  /** Makes each timer a wake-up of the superclass, so that a refusal drops only its changes. */
+  @Override
+  public boolean wakeUpStep(Instant time, Effects effects, int format) throws Exception {
+    return calls.fireTimers(
         time,
         effects,
+        format,
         new Calls.Steps() {
           @Override
           public byte @Nullable [] nextDue() {

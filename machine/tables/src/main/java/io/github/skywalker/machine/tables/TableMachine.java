@@ -214,9 +214,15 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
     wakeUp(time, Effects.NONE);
   }
 
+  /** Behaves as in format 8, because the caller may be executing an old log. */
   @Override
   public final void wakeUp(Instant time, Effects effects) throws Exception {
-    calls.fireTimers(time, effects, memory);
+    var unused = wakeUpStep(time, effects, 8);
+  }
+
+  @Override
+  public final boolean wakeUpStep(Instant time, Effects effects, int format) throws Exception {
+    return calls.fireTimers(time, effects, format, memory);
   }
 
   @Override

@@ -10,7 +10,8 @@ import java.util.function.Consumer;
 /**
  * Timers with keys, which are part of the state. When the time of the group has reached a timer,
  * the timer ends, and the function of these timers gets its key, on all replicas between the same
- * two commands. Timers fire in the order of their times, then of their names, then of their keys.
+ * two commands. No later command or query runs before that. Timers fire in the order of their
+ * times, then of their names, then of their keys.
  *
  * <p>The function can do all that a command can, and may set its timer again. If it throws {@link
  * RefusedException}, its changes are dropped, and the timer fires again a minute later. Keys and

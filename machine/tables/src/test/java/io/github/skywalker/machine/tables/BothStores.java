@@ -105,8 +105,11 @@ final class BothStores implements AutoCloseable {
     now = time;
     memory.onDue = onDue;
     onRocks.onDue = onDue;
-    memory.wakeUp(now, effects);
-    rocks.wakeUp(now, effectsOnRocks);
+    boolean hasMore = true;
+    while (hasMore) {
+      hasMore = memory.wakeUpStep(now, effects, format);
+      assertEquals(hasMore, rocks.wakeUpStep(now, effectsOnRocks, format));
+    }
     rocks.afterWakeUp(++instance);
     compare();
   }

@@ -111,7 +111,8 @@ final class TimersTest {
   }
 
   @Test
-  void aWakeUpEndsWhenItsTimersHaveMadeAsManyChangesAsACommand() throws Exception {
+  void aWakeUpInFormat8EndsWhenItsTimersHaveMadeAsManyChangesAsACommand() throws Exception {
+    both.format = 8;
     for (String key : new String[] {"a", "b", "c"}) {
       set(key, 1);
     }
@@ -127,6 +128,32 @@ final class TimersTest {
 
     both.wakeUp(START.plusSeconds(1), Scripted::append);
     assertEquals("[a, b, c]", both.log());
+  }
+
+  @Test
+  void aWakeUpFiresAllTimersHoweverMuchTheyChange() throws Exception {
+    for (String key : new String[] {"a", "b", "c"}) {
+      set(key, 1);
+    }
+    String large = "x".repeat(8 << 20);
+
+    both.wakeUp(
+        START.plusSeconds(1),
+        (machine, key) -> {
+          machine.append(key);
+          machine.rows.put(new Scripted.RowKey("large", 0), large);
+        });
+
+    assertEquals("[a, b, c]", both.log());
+  }
+
+  @Test
+  void aTimerCannotStoreARowWithTooManyFields() throws Exception {
+    set("t", 1);
+
+    both.wakeUp(START.plusSeconds(1), (machine, key) -> machine.lists.put(1, Scripted.TOO_WIDE));
+
+    assertEquals(1, both.memory.firedTimers().get(0).refused());
   }
 
   @Test
@@ -166,7 +193,8 @@ final class TimersTest {
   }
 
   @Test
-  void aWakeUpFiresTenThousandTimers() throws Exception {
+  void aWakeUpInFormat8FiresTenThousandTimers() throws Exception {
+    both.format = 8;
     both.run(machine -> {
       for (int i = 10_000; i <= 20_000; i++) {
         machine.timers.set("k" + i, Duration.ZERO);

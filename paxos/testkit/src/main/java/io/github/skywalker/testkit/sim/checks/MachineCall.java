@@ -5,6 +5,7 @@ import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Validity;
+import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.testkit.sim.world.Payload;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -105,7 +106,10 @@ record MachineCall(
       StateMachine machine, byte filler, Effects effects, Consumer<byte[]> arrays)
       throws Exception {
     if (isWakeUp) {
-      machine.wakeUp(time, effects);
+      boolean hasMore = true;
+      while (hasMore) {
+        hasMore = machine.wakeUpStep(time, effects, NodeDirectory.NEWEST_FORMAT);
+      }
       return List.of();
     }
     List<byte[]> values = new ArrayList<>();
