@@ -10,8 +10,6 @@ import io.github.skywalker.api.records.Query;
 import io.github.skywalker.api.records.Result;
 import io.github.skywalker.api.records.Service;
 import io.github.skywalker.api.typed.RefusedException;
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.time.Instant;
 import java.util.Collection;
@@ -19,10 +17,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,7 +130,7 @@ final class Declarations {
     if (!isComplete) {
       requireFunctions(service.commands(), commands, "onCommand");
       requireFunctions(service.queries(), queries, "onQuery");
-      requireNoOtherState();
+      StatelessFields.require(machine);
       isComplete = true;
     }
     return service;
@@ -150,32 +146,6 @@ final class Declarations {
           type.getName(),
           method);
     }
-  }
-
-  /** No checkpoint would contain such a field, and no refusal would undo its changes. */
-  private void requireNoOtherState() {
-    Stream.<Class<?>>iterate(machine, type -> type != TableMachine.class, Class::getSuperclass)
-        .flatMap(type -> Stream.of(type.getDeclaredFields()))
-        .forEach(field ->
-            checkState(
-                !mayHoldState(field),
-                "The field %s of %s would be lost at a restart. Keep the state in a table. If"
-                    + " the field is no state, declare it as transient",
-                field.getName(),
-                machineName()));
-  }
-
-  private static boolean mayHoldState(Field field) {
-    int modifiers = field.getModifiers();
-    Class<?> type = field.getType();
-    if (field.isSynthetic() || Modifier.isStatic(modifiers) || Modifier.isTransient(modifiers)) {
-      return false;
-    }
-    return (!Modifier.isFinal(modifiers) && type != Table.class && type != Timers.class)
-        || type.isArray()
-        || Collection.class.isAssignableFrom(type)
-        || Map.class.isAssignableFrom(type)
-        || type.getPackageName().equals(AtomicLong.class.getPackageName());
   }
 
   Result execute(Command<?> command) {

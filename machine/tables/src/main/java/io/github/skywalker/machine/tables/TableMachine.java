@@ -53,8 +53,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class keeps the state in memory, and provides checkpoints and digests. A {@link
  * RocksTableMachine} keeps the state of the same subclass on disk. A subclass may override {@link
- * #machineId} and {@link #feedOptions}. A field that is not final, or holds a collection, an array
- * or an atomic variable, is refused as state outside the tables, unless it is {@code transient}.
+ * #machineId} and {@link #feedOptions}. Its other fields must be {@code transient}, or final with a
+ * type that is known to hold no state, such as a number, a text, a time or a record of these.
  * Thread: apply loop.
  */
 public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Result> {

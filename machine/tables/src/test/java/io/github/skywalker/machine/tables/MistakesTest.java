@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Effects;
+import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.records.Command;
+import io.github.skywalker.api.records.RecordCodec;
 import io.github.skywalker.api.records.Service;
 import io.github.skywalker.api.records.Since;
 import io.github.skywalker.api.typed.RefusedException;
@@ -14,8 +16,14 @@ import io.github.skywalker.testkit.RecordingEffects;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -146,6 +154,64 @@ final class MistakesTest {
     assertFails("The field total of", () -> new WithNumber().service());
     assertFails("The field totals of", () -> new WithMap().service());
     assertEquals(0, new WithoutState().version());
+  }
+
+  static final class Tally {
+    long total;
+  }
+
+  record Holder(String name, Optional<Tally> tally) {}
+
+  record Box<T>(T content) {}
+
+  record Settings(
+      int size, Kind kind, ZoneId zone, Optional<Settings> fallback, Table<String, Note> notes) {}
+
+  @Test
+  @SuppressWarnings("unused") // The fields are the mistakes.
+  void aFinalFieldNeedsATypeThatIsKnownToHoldNoState() {
+    List<TableMachine> withState =
+        List.of(
+            new Plain() {
+              final Tally state = new Tally();
+            },
+            new Plain() {
+              final StringBuilder state = new StringBuilder();
+            },
+            new Plain() {
+              final BitSet state = new BitSet();
+            },
+            new Plain() {
+              final Random state = new Random(1);
+            },
+            new Plain() {
+              final Object state = new Tally();
+            },
+            new Plain() {
+              final Instant[] state = new Instant[1];
+            },
+            new Plain() {
+              final Holder state = new Holder("", Optional.empty());
+            },
+            new Plain() {
+              final Box<Tally> state = new Box<>(new Tally());
+            });
+    class Configured extends Plain {
+      final Settings settings =
+          new Settings(
+              1,
+              Kind.OLD,
+              ZoneOffset.UTC,
+              Optional.empty(),
+              table("more", String.class, Note.class));
+      final Long limit = 1L;
+      final RecordCodec<Note> events = RecordCodec.of(Note.class);
+      final FeedOptions feed = FeedOptions.DEFAULT;
+      final transient Tally metric = new Tally();
+    }
+
+    withState.forEach(machine -> assertFails("The field state of", machine::service));
+    assertEquals(0, new Configured().version());
   }
 
   @Test
