@@ -102,6 +102,7 @@ final class Budget {
           daemons("rocksdb-compaction-%d"));
 
   final OpenDatabases places;
+  final RowChecks rowChecks = new RowChecks(this::isShortOfSpace);
   final CommitBudget commits;
   final BackgroundRate background;
 
@@ -145,6 +146,10 @@ final class Budget {
     repeat("check the free space", CompactionPlan.CHECK_MILLIS, this::checkSpace);
     repeat("commit old changes", COMMIT_CHECK_MILLIS, commits::commitOld);
     repeat("count the tables", COUNT_MILLIS, this::checkFiles);
+    repeat(
+        "check the rows",
+        RowChecks.PERIOD.toMillis(),
+        () -> rowChecks.startRound(round -> daemons("rocksdb-check").newThread(round).start()));
   }
 
   /** Runs a task periodically until the engine closes. Logs the first of consecutive failures. */
@@ -206,6 +211,10 @@ final class Budget {
   /** Returns the tables that RocksDB keeps open with a limit of open files. */
   static int openTables(int files) {
     return files - 10;
+  }
+
+  private boolean isShortOfSpace() {
+    return bufferLimit < maxBufferBytes();
   }
 
   private long maxBufferBytes() {
@@ -349,6 +358,7 @@ final class Budget {
       closed = true;
     }
     timer.shutdown();
+    rowChecks.close();
     commits.finish();
     databases.forEach(RocksFiles::close);
     background.close();

@@ -100,6 +100,11 @@ public final class RocksDatabase implements AutoCloseable {
     return handle;
   }
 
+  /** Thread: any. */
+  RowChecks rowChecks() {
+    return files.budget.rowChecks;
+  }
+
   CommitBudget commitBudget() {
     return files.budget.commits;
   }

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -73,6 +74,7 @@ public abstract class RocksMachine<C, Q, R>
   private final Codecs<C, Q, R> codecs;
   private final boolean wakesUp;
   private final boolean hasSnapshotQueries;
+  private final boolean checksRows;
 
   /** Changed and used only with the lock of {@link #commits}, except to end its waits. */
   private volatile RocksDatabase database;
@@ -114,6 +116,7 @@ public abstract class RocksMachine<C, Q, R>
     this.codecs = codecs;
     // A subclass with another type of queries has this method as a bridge.
     this.hasSnapshotQueries = overrides("answersFromSnapshot", Object.class);
+    this.checksRows = overrides("areIntact", Iterator.class);
   }
 
   private boolean overrides(String name, Class<?>... parameters) {
@@ -168,6 +171,39 @@ public abstract class RocksMachine<C, Q, R>
    */
   protected Optional<byte[]> storedDigest(KeyValueReader state) {
     return Optional.empty();
+  }
+
+  /**
+   * Returns whether the rows of a snapshot have the {@link #storedDigest} that is among them. The
+   * engine calls it slowly in the background, some time after a change. Return false only on proof:
+   * the database then counts as damaged, and its next use starts a repair. Thread: one of the
+   * engine, at the same time as other calls. Default: no rows are read.
+   *
+   * @param rows all rows in the order of their keys. Let its exceptions pass.
+   */
+  protected boolean areIntact(Iterator<Row> rows) {
+    return true;
+  }
+
+  /** Returns null in the middle of an instance. Thread: any. */
+  final @Nullable RocksSnapshot snapshotBetweenInstances() {
+    commits.lock.lock();
+    try {
+      database.requireUsable();
+      if (!commits.isBetweenInstances()) {
+        return null;
+      }
+      commits.startCommit();
+      return database.snapshot();
+    } finally {
+      commits.lock.unlock();
+    }
+  }
+
+  private void onChanged() {
+    if (checksRows) {
+      database.rowChecks().onChanged(this);
+    }
   }
 
   /**
@@ -274,6 +310,7 @@ public abstract class RocksMachine<C, Q, R>
       replacement.ifPresent(steps -> steps.recordVersion(database, executions.get(0).version()));
       database.requireUsable(); // A command may have caught a failure of the disk.
       commits.onExecuted(instance, executions.get(0).isDiskFull());
+      onChanged();
     } catch (Exception | Error failure) {
       database.abandon(failure);
       throw failure;
@@ -449,6 +486,7 @@ public abstract class RocksMachine<C, Q, R>
       database.requireUsable();
       if (instance > executedUpTo()) {
         commits.onExecuted(instance, false);
+        onChanged();
       }
     } finally {
       commits.lock.unlock();
@@ -558,6 +596,7 @@ public abstract class RocksMachine<C, Q, R>
     beforeClose(); // A commit must not wait for disk space.
     commits.lock.lock();
     try {
+      database.rowChecks().forget(this);
       commits.finish();
       database.close();
     } finally {

@@ -19,7 +19,8 @@ import org.rocksdb.Snapshot;
 public final class RocksSnapshot implements AutoCloseable {
   private record Moment(RocksReader reader, Snapshot snapshot) {}
 
-  private final RocksDatabase database;
+  final RocksDatabase database;
+
   private final CompletableFuture<Moment> moment;
   private final AtomicBoolean closed = new AtomicBoolean();
 

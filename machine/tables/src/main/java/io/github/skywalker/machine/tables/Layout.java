@@ -57,6 +57,10 @@ final class Layout {
     return key[0] == ROW || key[0] == TIMER;
   }
 
+  static boolean ordersTimers(byte[] key) {
+    return key[0] == DUE || key[0] == NEXT_DUE[0];
+  }
+
   static boolean isTimer(byte[] key) {
     return key[0] == TIMER;
   }

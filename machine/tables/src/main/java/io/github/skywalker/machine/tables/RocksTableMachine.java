@@ -21,8 +21,11 @@ import io.github.skywalker.machine.rocksdb.RocksStateBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -170,6 +173,26 @@ public final class RocksTableMachine extends RocksMachine<Command<?>, Query<?>, 
   @Override
   protected Optional<byte[]> storedDigest(KeyValueReader state) {
     return Optional.of(Digest.of(state.get(Layout.DIGEST)).toBytes());
+  }
+
+  /** Also compares the order of the timers with the timers, since no digest contains it. */
+  @Override
+  protected boolean areIntact(Iterator<Row> rows) {
+    DerivedEntries derived = new DerivedEntries();
+    Digest wrongOrder = new Digest();
+    BiConsumer<byte[], byte[]> expect = (key, value) -> wrongOrder.change(key, value, null);
+    byte[] stored = null;
+    while (rows.hasNext()) {
+      Row row = rows.next();
+      if (Layout.isState(row.key())) {
+        derived.add(row.key(), row.value(), expect);
+      } else if (Layout.ordersTimers(row.key())) {
+        wrongOrder.change(row.key(), null, row.value());
+      } else if (Arrays.equals(row.key(), Layout.DIGEST)) {
+        stored = row.value();
+      }
+    }
+    return Arrays.equals(derived.end(expect), Digest.of(stored).toBytes()) && wrongOrder.isZero();
   }
 
   @Override

@@ -9,14 +9,18 @@ import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Validity;
+import io.github.skywalker.machine.rocksdb.RocksDatabase;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
+import io.github.skywalker.machine.rocksdb.RocksMachine;
 import io.github.skywalker.testkit.RecordingEffects;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -118,6 +122,17 @@ final class BothStores implements AutoCloseable {
     assertEquals(digestOf(memory), digestOf(rocks));
     assertEquals(memory.wakeUpTime(), rocks.wakeUpTime());
     assertEquals(effects.events().size(), effectsOnRocks.events().size());
+  }
+
+  /** Returns all entries of the database, from a copy of its checkpoint. */
+  List<RocksMachine.Row> storedRows() throws IOException {
+    Path scratch = Files.createTempDirectory(directory, "copy").resolve("database");
+    try (RocksDatabase copy = engine.open(scratch).restore(checkpointOf(rocks))) {
+      return copy.page(new byte[] {'k'}, new byte[] {'k' + 1}, 1_000).stream()
+          .map(row ->
+              new RocksMachine.Row(Arrays.copyOfRange(row.key(), 1, row.key().length), row.value()))
+          .toList();
+    }
   }
 
   static String digestOf(StateMachine machine) throws IOException {

@@ -1,6 +1,7 @@
 package io.github.skywalker.machine.tables;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +13,7 @@ import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.machine.rocksdb.RocksDatabase;
+import io.github.skywalker.machine.rocksdb.RocksMachine;
 import io.github.skywalker.machine.tables.Scripted.RowKey;
 import io.github.skywalker.testkit.RecordingEffects;
 import java.io.IOException;
@@ -20,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -318,6 +321,27 @@ final class TableTest {
     Path ofRocks = both.checkpointOf(both.rocks);
     assertTrue(RocksDatabase.isCheckpoint(ofRocks));
     assertTrue(loadFailure(ofRocks).contains("run this replica on RocksDB too"));
+  }
+
+  @Test
+  void eachMissingOrChangedEntryInRocksDbIsFound() throws Exception {
+    assertTrue(both.rocks.areIntact(Collections.emptyIterator()));
+    both.run(machine -> machine.rows.put(A, "one"));
+    both.run(machine -> machine.timers.set("t", Duration.ofSeconds(1)));
+    both.run(machine -> machine.timers.set("u", Duration.ofSeconds(2)));
+    List<RocksMachine.Row> intact = both.storedRows();
+    assertEquals(7, intact.size());
+    assertTrue(both.rocks.areIntact(intact.iterator()));
+
+    for (int i = 0; i < intact.size(); i++) {
+      List<RocksMachine.Row> rows = new ArrayList<>(intact);
+      RocksMachine.Row row = rows.remove(i);
+      assertFalse(both.rocks.areIntact(rows.iterator()));
+      byte[] value = Arrays.copyOf(row.value(), Math.max(1, row.value().length));
+      value[value.length - 1] ^= 1;
+      rows.add(i, new RocksMachine.Row(row.key(), value));
+      assertFalse(both.rocks.areIntact(rows.iterator()));
+    }
   }
 
   @Test

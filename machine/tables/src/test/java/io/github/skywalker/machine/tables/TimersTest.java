@@ -93,6 +93,7 @@ final class TimersTest {
           model.isEmpty() ? Optional.empty() : Optional.of(Collections.min(model.values())),
           both.memory.wakeUpTime());
     }
+    assertTrue(both.rocks.areIntact(both.storedRows().iterator()));
   }
 
   @Test
