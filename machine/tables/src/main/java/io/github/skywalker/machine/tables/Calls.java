@@ -127,6 +127,7 @@ final class Calls {
   boolean fireTimers(Instant time, Effects effects, int format, Steps steps) throws Exception {
     Transaction.Cause cause = new Transaction.Cause(time, effects, Optional.empty(), format);
     Map<String, FiredTimers> byName = new TreeMap<>();
+    DueTimers ahead = new DueTimers(time.toEpochMilli());
     wakeUpBytes = 0;
     byte[] due = firstDue(time, steps);
     for (int fired = 0;
@@ -136,11 +137,11 @@ final class Calls {
       String name = Layout.nameOf(timer);
       int savepoint = effects.savepoint();
       try {
-        steps.change(store -> fire(timer, new Transaction(store, cause)));
+        steps.change(store -> fire(timer, new Transaction(store, cause, ahead)));
         byName.merge(name, new FiredTimers(name, 1, 0, ""), FiredTimers::plus);
       } catch (RefusedException refusal) {
         effects.rollBack(savepoint);
-        steps.change(store -> postpone(timer, new Transaction(store, cause)));
+        steps.change(store -> postpone(timer, new Transaction(store, cause, ahead)));
         String reason = String.valueOf(refusal.getMessage());
         byName.merge(name, new FiredTimers(name, 0, 1, reason), FiredTimers::plus);
       }

@@ -80,6 +80,15 @@ final class RocksStore implements Store {
   }
 
   @Override
+  public void setUnread(byte[] key, byte @Nullable [] value) {
+    if (value == null) {
+      ((KeyValueStore) state).delete(key);
+    } else {
+      ((KeyValueStore) state).put(key, value);
+    }
+  }
+
+  @Override
   public void addToDigest(Digest changes) {
     Digest digest = Digest.of(state.get(Layout.DIGEST));
     digest.add(changes);

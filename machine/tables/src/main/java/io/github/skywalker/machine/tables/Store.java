@@ -28,6 +28,11 @@ interface Store {
   /** Sets a value, or deletes it if it is null. Returns the former value, or null. */
   byte @Nullable [] replace(byte[] key, byte @Nullable [] value);
 
+  /** Like {@link #replace}, for a key that is never passed to that method or to {@link #get}. */
+  default void setUnread(byte[] key, byte @Nullable [] value) {
+    var unused = replace(key, value);
+  }
+
   /** Adds the changes of the call to the digest. It is the last step of the call. */
   void addToDigest(Digest changes);
 }

@@ -7,6 +7,7 @@ import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.typed.RefusedException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,17 @@ final class Transaction {
   /** The lowest key that was added to the order of the timers, or removed; null if none was. */
   private byte @Nullable [] lowestDue;
 
+  /** Null outside a wake-up. */
+  private final @Nullable DueTimers dueTimers;
+
+  private final List<byte[]> removedDue = new ArrayList<>(0);
+
   Transaction(Store store, @Nullable Cause cause) {
+    this(store, cause, null);
+  }
+
+  Transaction(Store store, @Nullable Cause cause, @Nullable DueTimers dueTimers) {
+    this.dueTimers = dueTimers;
     this.store = store;
     this.cause = cause;
   }
@@ -91,7 +102,10 @@ final class Transaction {
   }
 
   private void replaceDue(byte[] due, byte @Nullable [] value) {
-    var unused = store.replace(due, value);
+    store.setUnread(due, value);
+    if (value == null && dueTimers != null) {
+      removedDue.add(due);
+    }
     if (lowestDue == null || Layout.isBefore(due, lowestDue)) {
       lowestDue = due;
     }
@@ -119,6 +133,11 @@ final class Transaction {
 
   /** The first timer is stored, because RocksDB would search it behind all that have ended. */
   private void updateNextDue(byte[] lowestChanged) {
+    byte[] due = dueTimers == null ? null : dueTimers.firstAfter(removedDue, lowestChanged, store);
+    if (due != null) {
+      var unused = store.replace(Layout.NEXT_DUE, due);
+      return;
+    }
     byte[] next = store.get(Layout.NEXT_DUE);
     if (next == null || !Layout.isBefore(next, lowestChanged)) {
       List<Entry> first = store.page(lowestChanged, Layout.DUE_END, false, 1).entries();

@@ -15,6 +15,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -94,6 +96,36 @@ final class TimersTest {
           both.memory.wakeUpTime());
     }
     assertTrue(both.rocks.areIntact(both.storedRows().iterator()));
+  }
+
+  @Test
+  void aTimerCanCancelAndMoveOtherDueTimersUnlessItIsRefused() throws Exception {
+    both.run(machine ->
+        IntStream.range(100, 700).forEach(key -> machine.timers.set("" + key, Duration.ZERO)));
+
+    both.wakeUp(
+        START.plusSeconds(1),
+        (machine, key) -> {
+          int number = Integer.parseInt(key);
+          machine.append(key);
+          if (number % 5 == 0) {
+            machine.timers.cancel("" + (number + 1));
+            machine.timers.set("" + (number + 3), Duration.ZERO);
+          }
+          if (number % 10 == 5) {
+            throw new RefusedException("no");
+          }
+        });
+
+    Set<Integer> absent = Set.of(1, 3, 5);
+    assertEquals(
+        IntStream.range(100, 700)
+            .filter(key -> !absent.contains(key % 10))
+            .boxed()
+            .toList()
+            .toString(),
+        both.log());
+    assertEquals(Optional.of(START.plusMillis(1_001)), both.memory.wakeUpTime());
   }
 
   @Test

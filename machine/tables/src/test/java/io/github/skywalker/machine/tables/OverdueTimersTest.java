@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node fires more timers than one call of its machine can, before anything else. */
 @VirtualTime
-final class DueTimersTest {
+final class OverdueTimersTest {
   record Reserve() implements Command<Void> {}
 
   record Count() implements Command<Long>, Query<Long> {}
