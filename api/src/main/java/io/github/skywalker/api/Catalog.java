@@ -32,7 +32,8 @@ public interface Catalog {
   /**
    * Creates a group. It takes proposals at once; they wait until it has elected a master. Any
    * number of calls may be made at once: they wait their turn, and complete about as fast as the
-   * new groups get masters.
+   * new groups get masters. If this node holds a replica, the call completes when {@link
+   * Node#replica} returns it, or when its opening has failed, which {@link Node#health} reports.
    *
    * @param name the name of the group; see {@link #checkName}. The name of a {@link Shard} creates
    *     all its shards, like {@link Shards#create}.

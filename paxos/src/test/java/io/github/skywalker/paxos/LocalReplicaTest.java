@@ -3,6 +3,7 @@ package io.github.skywalker.paxos;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
@@ -21,6 +22,24 @@ import org.junit.jupiter.api.io.TempDir;
 @VirtualTime
 final class LocalReplicaTest {
   @TempDir Path directory;
+
+  @Test
+  void aNodeHasOpenedItsReplicasWhenItsCreationHasCompleted() throws Exception {
+    try (ManagedCluster cluster = new ManagedCluster(directory, 3).startFirst(3)) {
+      Node node = cluster.node(0);
+      int created = node.group("single").create(ManagedCluster.TYPE, 3).get();
+      assertEquals(created, node.replica(created).orElseThrow().report().group());
+
+      var elsewhere = cluster.node(1).group("twice").create(ManagedCluster.TYPE, 3);
+      int repeated = node.group("twice").create(ManagedCluster.TYPE, 3).get();
+      assertTrue(node.replica(repeated).isPresent());
+      assertEquals(repeated, elsewhere.get());
+
+      node.shards("many").create(ManagedCluster.TYPE, 4, 3).get();
+      List<Integer> shards = cluster.catalog(0).shardsOf("many");
+      assertEquals(4, shards.stream().filter(id -> node.replica(id).isPresent()).count());
+    }
+  }
 
   @Test
   void onlyTheNodeThatHostsAGroupHasItsReplica() throws Exception {

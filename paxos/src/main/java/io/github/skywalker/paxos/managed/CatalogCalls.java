@@ -117,7 +117,8 @@ final class CatalogCalls implements Catalog {
     CompletableFuture<Integer> id = new CompletableFuture<>();
     creations.create(() -> submit(name, purpose, type, replicas), id);
     return toUser(
-        id.thenCompose(created -> endings.awaitKnownDeletions().thenApply(known -> created)));
+        id.thenCompose(newGroups::opened)
+            .thenCompose(created -> endings.awaitKnownDeletions().thenApply(known -> created)));
   }
 
   private CompletableFuture<Integer> submit(

@@ -169,7 +169,7 @@ final class ManagementLoop {
   }
 
   private void check() {
-    parts.newGroups.check(clock.nanos());
+    parts.newGroups.check(clock.nanos(), parts.replicas::awaitsOpening);
     CatalogGroup row = view.catalog().group(Catalog.GROUP);
     Group catalog = view.local(Catalog.GROUP);
     if (isStopped || row == null) {

@@ -6,9 +6,14 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.util.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /**
  * The groups that were created through this node, and have no master yet. The catalog creates
@@ -27,8 +32,9 @@ public final class NewGroups {
   private final ClusterView view;
   private final Clock clock;
 
-  // Both guarded by `this`.
+  // All guarded by `this`.
   private final List<Created> groups = new ArrayList<>();
+  private final Map<Integer, CompletableFuture<Void>> unopened = new TreeMap<>();
   private boolean isStopped;
 
   public NewGroups(ClusterView view, Clock clock) {
@@ -41,17 +47,32 @@ public final class NewGroups {
    * id when it may be answered.
    */
   public CompletableFuture<Integer> created(int id) {
+    return forEachShard(id, this::note);
+  }
+
+  /**
+   * Returns the id of a group when this node has opened its replicas of the group and of the other
+   * shards, or has failed to. Programs ask for their own replica right after a creation.
+   */
+  public CompletableFuture<Integer> opened(int id) {
+    return forEachShard(id, this::awaitReplica);
+  }
+
+  private CompletableFuture<Integer> forEachShard(int id, IntFunction<CompletableFuture<?>> wait) {
     CatalogGroup row = view.catalog().group(id);
     Optional<Shard> shard = row == null ? Optional.empty() : ShardNames.shardOf(row);
-    if (shard.isEmpty()) {
-      return note(id);
-    }
-    return CompletableFuture.allOf(
-            view.catalog()
-                .shardsOf(shard.get().name())
-                .map(each -> note(each.getId()))
-                .toArray(CompletableFuture<?>[]::new))
+    Stream<Integer> ids =
+        shard.isEmpty()
+            ? Stream.of(id)
+            : view.catalog().shardsOf(shard.get().name()).map(CatalogGroup::getId);
+    return CompletableFuture.allOf(ids.map(wait::apply).toArray(CompletableFuture<?>[]::new))
         .thenApply(all -> id);
+  }
+
+  private synchronized CompletableFuture<?> awaitReplica(int id) {
+    return isStopped || view.local(id) != null || !view.catalog().own().contains(id)
+        ? CompletableFuture.completedFuture(null)
+        : unopened.computeIfAbsent(id, none -> new CompletableFuture<>());
   }
 
   private synchronized CompletableFuture<Integer> note(int id) {
@@ -67,7 +88,8 @@ public final class NewGroups {
   }
 
   /** Gives the answers that are due. */
-  public void check(long now) {
+  public void check(long now, IntPredicate awaitsOpening) {
+    List<CompletableFuture<Void>> opened = new ArrayList<>();
     List<Created> due = new ArrayList<>();
     synchronized (this) {
       List<Created> remaining = new ArrayList<>();
@@ -78,7 +100,13 @@ public final class NewGroups {
       groups.clear();
       groups.addAll(remaining);
       remaining.stream().limit(limit()).forEach(due::add);
+      for (int id : List.copyOf(unopened.keySet())) {
+        if (!awaitsOpening.test(id)) {
+          opened.add(unopened.remove(id));
+        }
+      }
     }
+    opened.forEach(each -> each.complete(null));
     due.forEach(each -> each.answer.complete(each.id));
   }
 
@@ -87,7 +115,7 @@ public final class NewGroups {
     synchronized (this) {
       isStopped = true;
     }
-    check(clock.nanos());
+    check(clock.nanos(), id -> false);
   }
 
   private long limit() {

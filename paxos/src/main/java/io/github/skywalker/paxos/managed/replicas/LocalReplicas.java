@@ -180,7 +180,8 @@ public final class LocalReplicas {
     return CatalogState.holds(row, view.self()) || followed.contains(row.getId());
   }
 
-  private boolean awaitsOpening(int id) {
+  /** Whether this node lacks its replica of a group, and has not failed to open it. */
+  public boolean awaitsOpening(int id) {
     return view.local(id) == null
         && view.catalog().own().contains(id)
         && !deleted.isForgotten(id)
