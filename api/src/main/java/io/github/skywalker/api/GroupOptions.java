@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +70,7 @@ public final class GroupOptions {
   private final Map<Integer, MachineSupplier> suppliers;
 
   private final List<MachineSupplier> trialMachines;
+  private final Supplier<Optional<String>> unavailableWhile;
   private final List<MasterListener> masterListeners;
   private final List<MembershipListener> membershipListeners;
   private final List<GroupListener> groupListeners;
@@ -80,6 +83,7 @@ public final class GroupOptions {
     this.machines = List.copyOf(builder.machines);
     this.suppliers = Map.copyOf(builder.suppliers);
     this.trialMachines = List.copyOf(builder.trialMachines);
+    this.unavailableWhile = builder.unavailableWhile;
     this.masterListeners = List.copyOf(builder.masterListeners);
     this.membershipListeners = List.copyOf(builder.membershipListeners);
     this.groupListeners = List.copyOf(builder.groupListeners);
@@ -272,6 +276,17 @@ public final class GroupOptions {
    */
   public List<MachineSupplier> trialMachines() {
     return trialMachines;
+  }
+
+  /**
+   * Returns a reason while this replica must take no proposals. It then refuses them with {@link
+   * Status#UNAVAILABLE}, and still executes those that other replicas have taken. The function is
+   * called for each proposal, on any thread, and must neither block nor throw.
+   *
+   * <p>Default: never a reason.
+   */
+  public Supplier<Optional<String>> unavailableWhile() {
+    return unavailableWhile;
   }
 
   /**
@@ -559,6 +574,8 @@ public final class GroupOptions {
     private boolean fastFailover;
     private boolean beginsFromState;
     private final List<MachineSupplier> trialMachines = new ArrayList<>();
+    private Supplier<Optional<String>> unavailableWhile = Optional::empty;
+    private OptionalLong inheritedUpTo = OptionalLong.empty();
     private int windowInstances = 32;
     private int maxValueBytes = 256 << 10;
     private int maxProposalBytes = 1 << 20;
@@ -726,6 +743,30 @@ public final class GroupOptions {
     /** Sets {@link GroupOptions#beginsFromState}. */
     public Builder beginsFromState(boolean waits) {
       this.beginsFromState = waits;
+      return this;
+    }
+
+    /** Sets {@link GroupOptions#unavailableWhile}. */
+    public Builder unavailableWhile(Supplier<Optional<String>> reason) {
+      this.unavailableWhile = Objects.requireNonNull(reason, "reason");
+      return this;
+    }
+
+    /**
+     * Tells a {@link GroupType} whether the group may replace a former one whose users still run.
+     *
+     * @return the last instance that the group has got from a restore, a recovery or an import, and
+     *     0 if it has begun empty. Empty if no such users exist: the cluster is on loopback,
+     *     accepts no clients, and has never deleted, recovered or restored a group.
+     */
+    public OptionalLong inheritedUpTo() {
+      return inheritedUpTo;
+    }
+
+    /** Sets {@link #inheritedUpTo()}. The node does that before it calls a {@link GroupType}. */
+    public Builder inheritedUpTo(long instance) {
+      this.inheritedUpTo =
+          OptionalLong.of(Checks.atLeast("GroupOptions.inheritedUpTo", instance, 0));
       return this;
     }
 

@@ -135,14 +135,19 @@ public final class NodeOptions {
    * applies to the static {@link #groups} of which the node is a founding member, and to a managed
    * cluster. The method may block while it resolves a name.
    *
-   * <p>Default: true only if the node is not {@linkplain #isBeyondLoopback beyond loopback}, and
-   * its own address is a loopback address too. With true, nodes that have lost their disks found a
+   * <p>Default: {@link #isOnOneComputer}. With true, nodes that have lost their disks found a
    * second cluster if no other node reaches them.
    */
   public boolean mayFound() {
-    if (values.mayFound != null) {
-      return values.mayFound;
-    }
+    return values.mayFound != null ? values.mayFound : isOnOneComputer();
+  }
+
+  /**
+   * Whether only processes of this computer can reach the node: it is not {@linkplain
+   * #isBeyondLoopback beyond loopback}, and its own address is a loopback address too. The method
+   * may block while it resolves a name.
+   */
+  public boolean isOnOneComputer() {
     // A proxy can pass the calls of other computers to a port on loopback.
     Address own =
         values.self != null

@@ -50,14 +50,42 @@ public final class Coordination implements AutoCloseable {
     this.map = new SharedMap(session);
   }
 
-  /** Returns the type of the group, for {@link io.github.skywalker.api.ManagedOptions}. */
+  /** Calls {@link #groupType(Duration)} with the default lease, which is 10 s. */
   public static GroupType groupType() {
-    return groupType(System::nanoTime);
+    return groupType(CoordinationOptions.DEFAULT.lease());
+  }
+
+  /**
+   * Returns the type of the group, for {@link io.github.skywalker.api.ManagedOptions}. A group that
+   * is new, restored or recovered first waits until the holders of a former group have been told of
+   * their loss. The wait is omitted if {@linkplain
+   * io.github.skywalker.api.GroupOptions.Builder#inheritedUpTo() no such holder can exist}.
+   *
+   * @param longestLease the length of that wait: the longest lease of any process. A longer lease
+   *     in a restored or recovered state prolongs it. A test without former holders may pass zero.
+   * @throws IllegalArgumentException if the time is negative, or longer than an hour
+   */
+  public static GroupType groupType(Duration longestLease) {
+    return groupType(longestLease, System::nanoTime);
   }
 
   /** Returns the type for a simulated node, with its monotonic clock in nanoseconds. */
+  public static GroupType groupType(Duration longestLease, LongSupplier nanos) {
+    Bytes.check(
+        !longestLease.isNegative()
+            && longestLease.compareTo(Duration.ofMillis(Protocol.MAX_LEASE_MILLIS)) <= 0,
+        "The longest lease of a group must be between 0 and 1 hour; got " + longestLease);
+    return group -> {
+      Succession succession = new Succession(group.inheritedUpTo(), longestLease, nanos);
+      group
+          .machine(() -> new CoordinationMachine(nanos, succession))
+          .unavailableWhile(succession::obstacle);
+    };
+  }
+
+  /** Like {@link #groupType(Duration, LongSupplier)}, with the default lease. */
   public static GroupType groupType(LongSupplier nanos) {
-    return group -> group.machine(() -> new CoordinationMachine(nanos));
+    return groupType(CoordinationOptions.DEFAULT.lease(), nanos);
   }
 
   /** Calls {@link #open(GroupHandle, String, CoordinationOptions)} with the default options. */
@@ -95,8 +123,9 @@ public final class Coordination implements AutoCloseable {
 
   /**
    * Returns a future that completes when this process has got its first lease. After ten seconds,
-   * it fails with a {@link NodeException} that names the cause, and the attempts continue. Other
-   * calls need not wait for it.
+   * it fails with a {@link NodeException} that names the cause, and the attempts continue. It waits
+   * one lease longer, and at least ten more seconds, for a {@linkplain #groupType(Duration) new
+   * group} that answers. Other calls need not wait for it.
    */
   public CompletableFuture<Void> ready() {
     return session.call(() -> CompletableFuture.completedFuture(null));

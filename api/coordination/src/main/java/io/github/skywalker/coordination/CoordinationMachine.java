@@ -22,9 +22,13 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +43,11 @@ final class CoordinationMachine implements QueryMachine, StreamCheckpoint {
   private static final Optional<FeedOptions> FEED =
       Optional.of(FeedOptions.DEFAULT.withKeptBytes(16 << 20));
 
+  /** A second file of a checkpoint. Releases up to 0.8.0 neither write nor read it. */
+  private static final String LAST_COMMAND_FILE = "last-command";
+
   private final LongSupplier nanos;
+  private final Succession succession;
   private LeaseTable leases;
   private Rows rows = new Rows();
   private Queues queues;
@@ -53,8 +61,16 @@ final class CoordinationMachine implements QueryMachine, StreamCheckpoint {
   /** The last token, version or stamp. */
   private long lastNumber;
 
+  /** The instance of the last command, or a lower one. Only {@link #succession} depends on it. */
+  private long lastCommand;
+
   CoordinationMachine(LongSupplier nanos) {
+    this(nanos, new Succession(OptionalLong.empty(), Duration.ZERO, nanos));
+  }
+
+  CoordinationMachine(LongSupplier nanos, Succession succession) {
     this.nanos = nanos;
+    this.succession = succession;
     this.leases = new LeaseTable(nanos);
     this.queues = new Queues(leases, rows, this::nextNumber);
   }
@@ -82,7 +98,10 @@ final class CoordinationMachine implements QueryMachine, StreamCheckpoint {
       String problem = "The command is none of the coordination, or of a later version";
       return new Bytes().tag(Protocol.MALFORMED).text(problem).toArray();
     }
-    return command.get().toArray();
+    byte[] output = command.get().toArray();
+    lastCommand = execution.instance();
+    succession.reached(lastCommand, leases.longestMillis());
+    return output;
   }
 
   /** Reads and checks a command, and changes nothing. */
@@ -293,6 +312,34 @@ final class CoordinationMachine implements QueryMachine, StreamCheckpoint {
   @Override
   public Optional<Checkpoint> checkpoint() {
     return Optional.of(this);
+  }
+
+  @Override
+  public Snapshot capture() throws IOException {
+    byte[] last = new Bytes().number(lastCommand).toArray();
+    Snapshot state = StreamCheckpoint.super.capture();
+    return new Snapshot() {
+      @Override
+      public void writeTo(Path directory) throws IOException {
+        state.writeTo(directory);
+        Files.write(directory.resolve(LAST_COMMAND_FILE), last);
+      }
+
+      @Override
+      public void close() {
+        state.close();
+      }
+    };
+  }
+
+  @Override
+  public void restore(long instance, Path directory) throws IOException {
+    StreamCheckpoint.super.restore(instance, directory);
+    Path file = directory.resolve(LAST_COMMAND_FILE);
+    long stored = Files.exists(file) ? ByteBuffer.wrap(Files.readAllBytes(file)).getLong() : 0;
+    // An imported checkpoint has the instances of another group.
+    lastCommand = Math.min(instance, Math.max(stored, lastNumber > 0 ? 1 : 0));
+    succession.reached(lastCommand, leases.longestMillis());
   }
 
   @Override

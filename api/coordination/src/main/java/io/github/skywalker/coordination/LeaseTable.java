@@ -49,12 +49,19 @@ final class LeaseTable {
           Comparator.<Lease>comparingLong(lease -> lease.suspectAt)
               .thenComparingLong(lease -> lease.owner.lease()));
 
+  /** The longest lease that this object has had. It is no part of the replicated state. */
+  private long longestMillis;
+
   LeaseTable(LongSupplier nanos) {
     this.nanos = nanos;
   }
 
   @Nullable Lease get(long id) {
     return byId.get(id);
+  }
+
+  long longestMillis() {
+    return longestMillis;
   }
 
   int count() {
@@ -74,6 +81,7 @@ final class LeaseTable {
   }
 
   private void add(Lease lease, long stamp, long suspectAt) {
+    longestMillis = Math.max(longestMillis, lease.owner.millis());
     lease.stamp = stamp;
     lease.suspectAt = suspectAt;
     lease.heardNanos = nanos.getAsLong();

@@ -74,6 +74,10 @@ final class ProcessSession {
   private Phase phase = Phase.STARTING;
   private boolean hasWarned;
   private long failingSince;
+
+  /** Calls wait for the start at least until this moment, since the group may be new. Rule Y7. */
+  private long patientUntil;
+
   private Environment.Timer lossTimer = () -> {};
 
   /** The first stamp of the lease in the group; 0 before the first renewal. */
@@ -93,6 +97,7 @@ final class ProcessSession {
     this.retryNanos = Math.min(leaseNanos / 20, MILLISECONDS.toNanos(200));
     this.tokensAbove = options.tokensAbove();
     this.validUntil = environment.nanos();
+    this.patientUntil = validUntil;
     this.renewals = new Repetition(environment, this::renew);
     this.claims = new Claims(link, owner, this::isValid, renewals::soon);
     this.suspension = new Suspension(link, claims);
@@ -114,7 +119,7 @@ final class ProcessSession {
 
   /** The first command waits for an answer of the group, which shows that it has the right type. */
   void start() {
-    follow(Protocol.grantKey(owner.lease()), this::grantArrived, renewals::soon);
+    follow(Protocol.grantKey(owner.lease()), this::grantArrived, this::groupAnswered);
     follow(new byte[] {Protocol.SUSPICION}, event -> sweeper.sweepSoon(), sweeper::sweepSoon);
   }
 
@@ -134,6 +139,13 @@ final class ProcessSession {
     Watch watch = new Watch(this, key, follower, environment::execute);
     ownWatches.add(watch);
     watch.subscribe();
+  }
+
+  private void groupAnswered() {
+    if (!renewals.hasBegun()) {
+      patientUntil = environment.nanos() + START_NANOS + Math.max(START_NANOS, leaseNanos);
+    }
+    renewals.soon();
   }
 
   private void grantArrived(ByteBuffer event) {
@@ -168,7 +180,9 @@ final class ProcessSession {
     claims.loseUnconfirmed(inGroup, mark);
     validUntil = sentAt + leaseNanos / 100 * RELIED_PERCENT;
     lossTimer.cancel();
-    lossTimer = environment.schedule(validUntil - environment.nanos(), this::lapse);
+    if (firstStamp != 0 || isValid()) { // A new group answers the first renewal late.
+      lossTimer = environment.schedule(validUntil - environment.nanos(), this::lapse);
+    }
     claims.reconcile(inGroup, mark);
 
     problem = "";
@@ -255,12 +269,17 @@ final class ProcessSession {
   }
 
   private void giveUp(Runnable task) {
-    waitingCalls.remove(task);
-    task.run();
+    long left = patientUntil - environment.nanos();
+    if (left > 0) {
+      waitingCalls.put(task, environment.schedule(left, () -> giveUp(task)));
+    } else {
+      waitingCalls.remove(task);
+      task.run();
+    }
   }
 
   private <T> CompletableFuture<T> refusal() {
-    String late = "The coordination has not started within 10 s" + explanation();
+    String late = "The coordination has not started in time" + explanation();
     return CompletableFuture.failedFuture(
         isClosed() ? closedException() : new NodeException(Status.UNAVAILABLE, late));
   }

@@ -45,7 +45,7 @@ class ThreadsTest {
     cluster.managedOptions =
         options ->
             options
-                .groupType(Coordination.TYPE, Coordination.groupType())
+                .groupType(Coordination.TYPE, Coordination.groupType(Duration.ZERO))
                 .clientsMaySubscribe(true);
     cluster.startFirst(3).node(0).group("jobs").create(Coordination.TYPE, 3).join();
     client = Client.connect(cluster.address(0));

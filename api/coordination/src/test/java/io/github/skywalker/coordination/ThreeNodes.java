@@ -3,6 +3,7 @@ package io.github.skywalker.coordination;
 import static io.github.skywalker.coordination.TestProcess.await;
 
 import io.github.skywalker.api.GroupHandle;
+import io.github.skywalker.api.GroupType;
 import io.github.skywalker.client.VirtualClient;
 import io.github.skywalker.paxos.ManagedCluster;
 import io.github.skywalker.paxos.TestBed;
@@ -24,6 +25,8 @@ abstract class ThreeNodes {
   @TempDir Path directory;
   ManagedCluster cluster;
   boolean clientsMaySubscribe = true;
+  int maxClients = 4;
+  Duration longestLease = Duration.ZERO;
 
   private final List<VirtualClient> clients = new ArrayList<>();
 
@@ -33,14 +36,20 @@ abstract class ThreeNodes {
   }
 
   void found(String name) throws IOException {
+    describe(name);
+    cluster.startFirst(3).node(0).group(GROUP).create(Coordination.TYPE, 3).join();
+  }
+
+  /** Replaces the cluster by one whose nodes have not started. */
+  void describe(String name) throws IOException {
+    GroupType type = Coordination.groupType(longestLease, TestBed.current().clock()::nanos);
     cluster = new ManagedCluster(directory.resolve(name), 5);
     cluster.managedOptions =
         options ->
             options
-                .groupType(
-                    Coordination.TYPE, Coordination.groupType(TestBed.current().clock()::nanos))
-                .clientsMaySubscribe(clientsMaySubscribe);
-    cluster.startFirst(3).node(0).group(GROUP).create(Coordination.TYPE, 3).join();
+                .groupType(Coordination.TYPE, type)
+                .maxClients(maxClients)
+                .clientsMaySubscribe(clientsMaySubscribe && maxClients > 0);
   }
 
   @AfterEach

@@ -95,7 +95,13 @@ record Setup(SkywalkerProperties properties) {
     Property.set("zone", properties.zone(), managed::zone);
     Property.set("max-clients", properties.maxClients(), managed::maxClients);
     managed.clientsMaySubscribe(properties.maxClients() > 0);
-    managed.groupType(Coordination.TYPE, Coordination.groupType());
+    Duration longestLease =
+        Objects.requireNonNullElse(
+            properties.coordination().longestLease(), coordinationOptions().lease());
+    managed.groupType(
+        Coordination.TYPE,
+        Property.parse(
+            "coordination.longest-lease", longestLease, time -> Coordination.groupType(time)));
     types.forEach(managed::groupType);
     managed.requireGroup(coordinationGroup());
     customizers.forEach(each -> each.node(node, managed));
@@ -220,7 +226,7 @@ record Setup(SkywalkerProperties properties) {
         name -> Catalog.checkName("the name of a group", name));
   }
 
-  Coordination openCoordination(Groups groups, String defaultProcess) {
+  private CoordinationOptions coordinationOptions() {
     SkywalkerProperties.CoordinationProperties own = properties.coordination();
     CoordinationOptions base =
         Property.parse(
@@ -228,10 +234,13 @@ record Setup(SkywalkerProperties properties) {
             own.tokensAbove(),
             CoordinationOptions.DEFAULT::withTokensAbove);
     Duration lease = own.lease();
-    CoordinationOptions options =
-        lease == null ? base : Property.parse("coordination.lease", lease, base::withLease);
+    return lease == null ? base : Property.parse("coordination.lease", lease, base::withLease);
+  }
+
+  Coordination openCoordination(Groups groups, String defaultProcess) {
+    CoordinationOptions options = coordinationOptions();
     String group = coordinationGroup();
-    String process = own.process();
+    String process = properties.coordination().process();
     return Property.parse(
         "coordination.process",
         process == null ? defaultProcess : process,

@@ -66,12 +66,15 @@ public record SkywalkerProperties(
    * @param process the name under which others see this process. Default: the address of a node,
    *     and the host and process id of a client.
    * @param lease see {@link io.github.skywalker.coordination.CoordinationOptions}. Default: 10 s.
+   * @param longestLease see {@link
+   *     io.github.skywalker.coordination.Coordination#groupType(Duration)}. Default: {@code lease}.
    * @param tokensAbove see {@link io.github.skywalker.coordination.CoordinationOptions}
    */
   public record CoordinationProperties(
       @DefaultValue("coordination") String group,
       @Nullable String process,
       @Nullable Duration lease,
+      @Nullable Duration longestLease,
       long tokensAbove) {}
 
   /**

@@ -111,7 +111,11 @@ class ClusterTest {
 
   @Test
   void aShutdownWaitsForRunningJobsAndThenHandsOver() throws Exception {
-    String[] more = {"skywalker.max-clients=1", "skywalker.coordination.lease=10m"};
+    String[] more = {
+      "skywalker.max-clients=1",
+      "skywalker.coordination.lease=10m",
+      "skywalker.coordination.longest-lease=0s"
+    };
     nodes.add(applications.start(applications.ofNode(0, more)));
     nodes.add(applications.start(applications.ofNode(1, more)));
     ConfigurableApplicationContext leaving =

@@ -12,9 +12,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 
 /** Reads and verifies the directory of a backup. */
 final class BackupReader {
@@ -52,13 +54,14 @@ final class BackupReader {
     return manifest.isManaged() ? CatalogImages.staticGroups(catalog()) : id -> true;
   }
 
-  List<Integer> ids() {
-    return manifest.groups().stream().map(BackupManifest.Group::id).toList();
+  Map<Integer, Long> instances() {
+    return manifest.groups().stream()
+        .collect(Collectors.toMap(BackupManifest.Group::id, BackupManifest.Group::instance));
   }
 
   SavedGroups groups() {
     return new SavedGroups(
-        manifest.clusterName(), ids(), manifest.omittedGroups(), this::read, this::pathsOf);
+        manifest.clusterName(), instances(), manifest.omittedGroups(), this::read, this::pathsOf);
   }
 
   private List<Path> pathsOf(Set<Integer> groups) {

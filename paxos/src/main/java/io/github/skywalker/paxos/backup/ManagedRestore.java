@@ -188,9 +188,10 @@ public final class ManagedRestore {
               .setWitness(host.isWitness())
               .build());
     }
-    List<Integer> saved = source.ids();
-    this.catalog = CatalogImages.restored(former, new HashSet<>(saved), placed);
-    this.staticGroups = saved.stream().filter(CatalogImages.staticGroups(former)::test).toList();
+    Map<Integer, Long> saved = source.instances();
+    this.catalog = CatalogImages.restored(former, saved, placed);
+    this.staticGroups =
+        saved.keySet().stream().filter(CatalogImages.staticGroups(former)::test).sorted().toList();
     former.getGroupsList().stream()
         .filter(row -> source.omitted().contains(row.getId()))
         .forEach(row -> missing.add(row.getName()));

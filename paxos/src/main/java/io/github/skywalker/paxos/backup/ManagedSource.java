@@ -66,7 +66,7 @@ public final class ManagedSource implements Closeable {
   public static Optional<ManagedSource> inBackup(Path directory) throws IOException {
     BackupReader reader = new BackupReader(directory);
     if (!reader.manifest().isManaged()
-        || reader.ids().stream().anyMatch(reader.staticGroups()::test)) {
+        || reader.instances().keySet().stream().anyMatch(reader.staticGroups()::test)) {
       return Optional.empty();
     }
     SavedCluster saved = reader.read(id -> id != Catalog.GROUP);
@@ -185,11 +185,12 @@ public final class ManagedSource implements Closeable {
    * highest boot count of all groups.
    */
   private SavedGroups content() {
-    List<Integer> present = saved.groups().stream().map(SavedGroup::id).toList();
+    Map<Integer, Long> present =
+        saved.groups().stream().collect(Collectors.toMap(SavedGroup::id, SavedGroup::upTo));
     return new SavedGroups(
         saved.clusterName(),
         present,
-        Sets.difference(managedBy(catalog), Set.copyOf(present)),
+        Sets.difference(managedBy(catalog), present.keySet()),
         wanted ->
             saved.with(saved.groups().stream().filter(group -> wanted.test(group.id())).toList()),
         share -> List.of(Path.of(".")));

@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The group has not reached the version that the proposal requires, or is new and about to
  *       reach its first one: UNAVAILABLE.
  *   <li>The machine needs the time of the group, which has none yet: UNAVAILABLE.
+ *   <li>{@link GroupOptions#unavailableWhile} has a reason: UNAVAILABLE.
  *   <li>The proposal relies on another mastership than the present one: CONFLICT.
  *   <li>This node is not master, and the group forwards no proposals: NOT_MASTER.
  *   <li>The machines lag too far behind, or the successor of this closing node does: OVERLOADED.
@@ -318,6 +319,10 @@ public final class ProposalCheck {
     }
     if (timedMachines.contains(machine) && !now.hasTime()) {
       return ProposeResult.of(Status.UNAVAILABLE, NO_TIME);
+    }
+    Optional<String> reason = options.unavailableWhile().get();
+    if (reason.isPresent()) {
+      return ProposeResult.of(Status.UNAVAILABLE, reason.get());
     }
     OptionalLong fence = how.masterVersion();
     Optional<Master> master = now.master();

@@ -64,7 +64,7 @@ final class GroupEndings {
           .asMap();
 
   /** The number of deletions and recoveries that all running nodes have known. */
-  private volatile long knownRemovals;
+  private volatile long knownRemovals = -1;
 
   GroupEndings(NodeResources resources, ClusterView view, CatalogAccess access, Surveys surveys) {
     this.loop = resources.loops().ofManagement();
@@ -339,7 +339,7 @@ final class GroupEndings {
    * ends with it, since the deletion of its predecessor may not have ended yet. Rule O14.
    */
   CompletableFuture<Void> awaitKnownDeletions() {
-    long removals = view.catalog().additions() - view.catalog().namedGroups();
+    long removals = view.catalog().removals();
     if (removals == knownRemovals) {
       return CompletableFuture.completedFuture(null);
     }

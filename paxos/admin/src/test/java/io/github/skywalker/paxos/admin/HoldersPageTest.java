@@ -36,7 +36,7 @@ final class HoldersPageTest {
     browser = new Browser(directory.resolve("profile"));
     try (ManagedCluster cluster = new ManagedCluster(directory, 3)) {
       cluster.managedOptions =
-          managed -> managed.groupType(Coordination.TYPE, Coordination.groupType());
+          managed -> managed.groupType(Coordination.TYPE, Coordination.groupType(Duration.ZERO));
       try (AdminServer server =
           AdminServer.start(
               cluster.startFirst(3).node(0), AdminOptions.onLoopback(0).withToken(TOKEN))) {

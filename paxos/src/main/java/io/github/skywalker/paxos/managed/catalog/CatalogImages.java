@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -106,11 +107,12 @@ public final class CatalogImages {
   /**
    * Places the groups of a backup on new nodes.
    *
-   * @param saved the groups whose state the backup holds. The others count as deleted.
+   * @param saved the last instance of each group whose state the backup holds. The others count as
+   *     deleted.
    * @throws IllegalArgumentException if there is no full node, or there are too many
    */
   public static CatalogImage restored(
-      CatalogImage former, Set<Integer> saved, List<PlacedNode> nodes) {
+      CatalogImage former, Map<Integer, Long> saved, List<PlacedNode> nodes) {
     if (nodes.isEmpty() || nodes.size() > CatalogCommands.MAX_NODES) {
       throw new IllegalArgumentException(
           "A cluster has 1 to " + CatalogCommands.MAX_NODES + " nodes; got " + nodes.size());
@@ -131,7 +133,7 @@ public final class CatalogImages {
         IntStream.range(0, nodes.size()).mapToObj(at -> siteAt(at, nodes.get(at))).toList();
     IntUnaryOperator idAt = at -> nodes.get(at).getMember().getNode();
     for (CatalogGroup group : former.getGroupsList()) {
-      if (group.getId() != Catalog.GROUP && saved.contains(group.getId())) {
+      if (group.getId() != Catalog.GROUP && saved.containsKey(group.getId())) {
         List<Integer> members =
             Placement.ofNewGroup(
                     group.getId(),
@@ -145,6 +147,7 @@ public final class CatalogImages {
         state.put(
             Lineage.heirOf(group)
                 .setId(group.getId())
+                .setRestoredUpTo(saved.getOrDefault(group.getId(), 0L))
                 .addAllCopied(group.getCopiedList())
                 .addAllFounders(members)
                 .addAllMembers(members)

@@ -253,6 +253,11 @@ public final class CatalogState {
     return (long) nextGroup + adopted.size();
   }
 
+  /** Grows with each deletion, recovery and restore, and is 0 before the first one. */
+  public long removals() {
+    return additions() - namedGroups() - (Catalog.GROUP + 1);
+  }
+
   public int namedGroups() {
     return byName.size();
   }

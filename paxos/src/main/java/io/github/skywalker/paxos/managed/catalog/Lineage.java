@@ -54,6 +54,13 @@ public final class Lineage {
     return id;
   }
 
+  /** Returns the last instance that the group has got from a restore, a recovery or an import. */
+  public static long inheritedUpTo(CatalogGroup row) {
+    return row.hasRecoveredFrom() && row.getRecoveriesCount() > 0
+        ? Iterables.getLast(row.getRecoveriesList()).getUpTo()
+        : Math.max(row.getRestoredUpTo(), row.hasFirstState() ? 1 : 0);
+  }
+
   /** Returns the present id for each id that a group of a catalog has had. */
   public static Map<Integer, Integer> presentIds(CatalogImage catalog) {
     Map<Integer, Integer> present = new HashMap<>();

@@ -7,7 +7,6 @@ import io.github.skywalker.machine.feed.SentTable;
 import io.github.skywalker.network.requests.Batcher;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
-import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.messages.MessageCalls;
 import io.github.skywalker.paxos.managed.requests.ClientRights;
@@ -73,8 +72,7 @@ public final class Couriers {
    * loop.
    */
   public void check() {
-    CatalogState state = view.catalog();
-    long present = state.additions() - state.namedGroups();
+    long present = view.catalog().removals();
     if (present != removals) {
       removals = present;
       senders.keySet().forEach(due::changed);

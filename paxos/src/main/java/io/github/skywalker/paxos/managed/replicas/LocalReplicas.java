@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed.replicas;
 
+import com.google.common.base.Suppliers;
 import com.google.common.base.Throwables;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
@@ -14,6 +15,7 @@ import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.HostedGroups;
+import io.github.skywalker.paxos.managed.catalog.Lineage;
 import io.github.skywalker.paxos.managed.catalog.Members;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.managed.moves.Mover;
@@ -30,6 +32,7 @@ import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.OptionNames;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -37,6 +40,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -64,6 +68,7 @@ public final class LocalReplicas {
   private final FormerVotes votes;
   private final CatalogAccess catalog;
   private final Consumer<GroupOptions.Builder> listen;
+  private final Supplier<Boolean> isOnOneComputer;
 
   /**
    * The groups in the log at the start that were not checked yet. If one has left the node, the
@@ -113,6 +118,7 @@ public final class LocalReplicas {
     this.mover = new Mover(options, view, tasks, catalog);
     this.former = new FormerReplicas(resources.nodeId(), options.witness(), groups, tasks, catalog);
     this.listen = listen;
+    this.isOnOneComputer = Suppliers.memoize(options::isOnOneComputer);
     this.unchecked = new TreeSet<>(resources.storage().log().groups());
     this.deleted = new DeletedGroups(resources, tasks);
     unchecked.removeIf(deleted::isForgotten);
@@ -430,6 +436,11 @@ public final class LocalReplicas {
       throws Exception {
     int id = row.getId();
     GroupOptions.Builder builder = GroupOptions.builder(id);
+    if (mayReplaceGroup()) {
+      // The given row lacks the report of a recovery's copy.
+      CatalogGroup newest = Objects.requireNonNullElse(view.catalog().group(id), row);
+      builder.inheritedUpTo(Lineage.inheritedUpTo(newest));
+    }
     try {
       callType(type, builder);
       listen.accept(builder);
@@ -449,6 +460,16 @@ public final class LocalReplicas {
       MachineLife.discard(id, builder.machines(), view.labels());
       throw failed;
     }
+  }
+
+  /**
+   * On one computer, a running node of a former cluster prevents a founding. A client does not. A
+   * restore skips ids, and so counts like a deletion. Rule Y7.
+   */
+  private boolean mayReplaceGroup() {
+    return view.catalog().removals() > 0
+        || options.managed().orElseThrow().maxClients() > 0
+        || !isOnOneComputer.get();
   }
 
   /** Quotes the message of an exception, because reports name the root cause of a failure. */

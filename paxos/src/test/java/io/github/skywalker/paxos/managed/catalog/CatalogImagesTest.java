@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Maps;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.paxos.managed.placement.MoveLimits;
@@ -23,6 +24,7 @@ import io.github.skywalker.proto.RecoverGroup;
 import io.github.skywalker.proto.Recovery;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -62,7 +64,8 @@ final class CatalogImagesTest {
         former.getGroupsList().stream().map(CatalogGroup::getId).collect(Collectors.toSet());
     for (int count = 3; count <= 12; count++) {
       CatalogState restored =
-          new CatalogState(0, CatalogImages.restored(former, all, nodes(count)));
+          new CatalogState(
+              0, CatalogImages.restored(former, Maps.toMap(all, id -> 1L), nodes(count)));
       List<Placement.Site> sites =
           restored.nodes().map(node -> Placement.Site.of(node, true, false)).toList();
       assertEquals(100, restored.namedGroups());
@@ -124,7 +127,7 @@ final class CatalogImagesTest {
     assertEquals("", new CatalogCommands(state).execute(prefer.build()).getRefusal());
     recover(state, FIRST);
 
-    CatalogImage restored = CatalogImages.restored(state.image(), Set.of(FIRST + 1), nodes(3));
+    CatalogImage restored = CatalogImages.restored(state.image(), Map.of(FIRST + 1, 1L), nodes(3));
 
     assertEquals("zone-2", new CatalogState(0, restored).group("g0").getPreferredZone());
   }
@@ -153,7 +156,7 @@ final class CatalogImagesTest {
     for (CatalogImage image :
         List.of(
             state.image(),
-            CatalogImages.restored(state.image(), Set.of(FIRST + 4), nodes(1)),
+            CatalogImages.restored(state.image(), Map.of(FIRST + 4, 1L), nodes(1)),
             CatalogImages.recovered(
                 state.image(), List.of(CatalogCopy.newBuilder().setNode(1).build())))) {
       CatalogGroup row = new CatalogState(0, image).group("g0");
@@ -179,6 +182,6 @@ final class CatalogImagesTest {
     HoldCommand.execute(state, MessageHold.newBuilder().setMillis(5).build());
     HoldCommand.execute(state, expiry);
     assertEquals(HoldCommand.MAX_HOLDS, new CatalogState(0, state.image()).messageHolds().size());
-    assertEquals(0, CatalogImages.restored(state.image(), Set.of(), nodes(1)).getHoldsCount());
+    assertEquals(0, CatalogImages.restored(state.image(), Map.of(), nodes(1)).getHoldsCount());
   }
 }

@@ -44,7 +44,7 @@ class LeadersCommandTest {
     String token = " --admin-token-file=" + Files.writeString(directory.resolve("token"), TOKEN);
     try (ManagedCluster cluster = new ManagedCluster(directory, 3)) {
       cluster.managedOptions =
-          managed -> managed.groupType(Coordination.TYPE, Coordination.groupType());
+          managed -> managed.groupType(Coordination.TYPE, Coordination.groupType(Duration.ZERO));
       cluster.startFirst(3);
       try (AdminServer server =
           AdminServer.start(cluster.node(0), AdminOptions.onLoopback(0).withToken(TOKEN))) {

@@ -26,6 +26,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -94,7 +95,7 @@ class ShardCommandsTest {
         managed ->
             managed
                 .groupType("emitter", group -> group.machine(new Emitter()))
-                .groupType(Coordination.TYPE, Coordination.groupType());
+                .groupType(Coordination.TYPE, Coordination.groupType(Duration.ZERO));
     cluster.startFirst(3);
     Files.writeString(directory.resolve("token"), TOKEN);
     server = AdminServer.start(cluster.node(0), AdminOptions.onLoopback(0).withToken(TOKEN));

@@ -45,7 +45,7 @@ public final class SkywalkerLocks implements LockSystem {
         ManagedOptions.builder()
             .address(address)
             .join(all.toArray(String[]::new))
-            .groupType(Coordination.TYPE, Coordination.groupType())
+            .groupType(Coordination.TYPE, Coordination.groupType(Duration.ZERO))
             .maxClients(2 * MAX_CONTENDERS)
             .clientsMaySubscribe(true)
             .build();
