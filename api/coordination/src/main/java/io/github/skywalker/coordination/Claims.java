@@ -67,6 +67,9 @@ final class Claims {
   private boolean isStarted;
   private boolean isRetaining;
 
+  /** The thread that has closed the coordination without a suspension, or null. */
+  private @Nullable Thread closer;
+
   /** Creates the refusal of new claims; null while they are accepted. */
   private @Nullable Supplier<NodeException> refusal;
 
@@ -156,10 +159,12 @@ final class Claims {
   }
 
   /** Hands over each hold that no callback uses any more. Rule Y3. */
-  private void handOverUnused() {
+  void handOverUnused() {
     for (Claim claim : List.copyOf(retained)) {
       Hold hold = Objects.requireNonNull(claim.hold);
-      if (hold.isClosed() || (!isRetaining && !hold.isUsedByCallback())) {
+      boolean isUsed =
+          isRetaining || hold.isUsedByCallback() || (closer != null && hold.mayBeInUse(closer));
+      if (hold.isClosed() || !isUsed) {
         retained.remove(claim);
         handOver(claim);
       }
@@ -170,6 +175,11 @@ final class Claims {
   void retain(boolean isWanted) {
     isRetaining = isWanted;
     handOverUnused();
+  }
+
+  /** Lets each hold that {@link #stop} ends stay while another thread may work under it. */
+  void retainUsedBesides(Thread exempt) {
+    closer = exempt;
   }
 
   /** Whether work runs under a hold. After {@link #resume}, only the retained ones count. */

@@ -303,9 +303,11 @@ public final class Coordination implements AutoCloseable {
   }
 
   /**
-   * Ends all holds, waits and watches, and then the lease with its keys. Each hold is handed over
-   * as soon as its callbacks have returned, and a lock also waits for the task that has taken it.
-   * Until then the lease is renewed and the map works, as long as the node or client is open.
+   * Ends all holds, waits and watches, and then the lease with its keys. The holders are told of
+   * their loss at once. Each hold is handed over when its task and callbacks have returned, and the
+   * work that {@link #suspend} lists has ended. Each other thread that has got a {@link
+   * Candidacy#leadership} counts as such work until it ends, so shut your pools down first. Until
+   * then the lease is renewed and the map works, as long as the node or client is open.
    *
    * <p>Waits for at most a lease; not at all in the task of a leader, or in a callback for a loss.
    * To wait without a limit, first wait for {@link #suspend}.
@@ -321,7 +323,8 @@ public final class Coordination implements AutoCloseable {
   /** Like {@link #close}, without blocking. The future never fails. */
   public CompletableFuture<Void> closeAsync() {
     CompletableFuture<Void> result = session.link.group().newFuture();
-    session.environment.execute(() -> session.closeAndAnswer(result));
+    Thread caller = Thread.currentThread();
+    session.environment.execute(() -> session.closeAndAnswer(caller, result));
     return result;
   }
 }

@@ -57,6 +57,9 @@ public final class Hold implements AutoCloseable {
   private boolean isAwaited;
   private final Users users = new Users();
 
+  /** The threads that have got this leadership, and may outlast their jobs. */
+  private final Users visitors = new Users();
+
   /** The hold whose task or callback has taken this lock, or null. */
   private volatile @Nullable Hold takenIn;
 
@@ -178,6 +181,8 @@ public final class Hold implements AutoCloseable {
       boolean isHeld = isHeld();
       if (isHeld && Users.isVirtual(Thread.currentThread())) {
         users.add(Thread.currentThread());
+      } else if (isHeld && !isInCallback()) {
+        visitors.add(Thread.currentThread());
       }
       return isHeld;
     }
@@ -191,6 +196,13 @@ public final class Hold implements AutoCloseable {
       }
       boolean hasUnknownUser = queue.charAt(0) == Protocol.LOCK && !isAwaited;
       return hasUnknownUser ? listeners.isEmpty() : users.isAnyAliveBesides(exempt);
+    }
+  }
+
+  /** Like {@link #isInUse}, and also while a thread lives that may belong to a pool. */
+  boolean mayBeInUse(Thread exempt) {
+    synchronized (lock) {
+      return isInUse(exempt) || visitors.isAnyAliveBesides(exempt);
     }
   }
 

@@ -208,7 +208,7 @@ final class ProcessSession {
   void failed(Throwable failure) {
     String text = ControlResult.ofFailure(failure).detail();
     if (failure instanceof FeedException end && end.reason() == FeedException.Reason.CLOSED) {
-      close();
+      close(Thread.currentThread());
       stopRenewals(); // The node or client is closed.
       closed.complete(null);
     } else if (!isClosed()) {
@@ -303,8 +303,8 @@ final class ProcessSession {
   }
 
   /** Closes the session, and completes the result after that, or after a lease. */
-  void closeAndAnswer(CompletableFuture<Void> result) {
-    close();
+  void closeAndAnswer(Thread caller, CompletableFuture<Void> result) {
+    close(caller);
     Runnable answer = () -> environment.callBack(() -> result.complete(null));
     Environment.Timer limit =
         environment.schedule(
@@ -321,14 +321,17 @@ final class ProcessSession {
     var unused = closed.thenRun(limit::cancel).thenRun(answer);
   }
 
-  /** The lease is renewed until all callbacks have returned. Rule Y3. */
-  private void close() {
+  /** The lease is renewed until all work under its holds has ended. Rule Y3. */
+  private void close(Thread caller) {
     if (isClosed()) {
       return;
     }
     phase = Phase.CLOSING;
     sweeper.stop();
     suspension.endGrace();
+    if (!claims.isStopped()) {
+      suspension.handOverEachAfterItsWork(caller);
+    }
     watches.stream().filter(watch -> !allows(watch)).forEach(Watch::close);
     var unused = claims.stop(ProcessSession::closedException).thenRun(this::endLease);
   }

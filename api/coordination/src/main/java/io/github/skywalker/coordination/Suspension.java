@@ -25,6 +25,7 @@ final class Suspension {
   private final List<CompletableFuture<Void>> callers = new ArrayList<>();
   private Environment.Timer timer = () -> {};
   private Environment.Timer handOverTimer = () -> {};
+  private Environment.Timer closeTimer = () -> {};
 
   /** Ends the holds; null unless the grace period is running. */
   private @Nullable Runnable endOfGrace;
@@ -80,6 +81,17 @@ final class Suspension {
     }
   }
 
+  /** For a close without a suspension, in which no caller tells whether its pools are idle. */
+  void handOverEachAfterItsWork(Thread closer) {
+    claims.retainUsedBesides(closer);
+    pollWork();
+  }
+
+  private void pollWork() {
+    closeTimer = environment.schedule(POLL_NANOS, this::pollWork);
+    claims.handOverUnused(); // The last hand-over cancels the timer.
+  }
+
   private void answer(CompletableFuture<Void> end) {
     callers.forEach(result -> link.deliver(end, result));
     callers.clear();
@@ -102,6 +114,7 @@ final class Suspension {
   }
 
   void cancel() {
+    closeTimer.cancel();
     handOverTimer.cancel();
     timer.cancel();
     endOfGrace = null;

@@ -29,6 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The calls that block, and callbacks that block, with real nodes and a real client. */
 @Tag("extended")
@@ -243,6 +245,60 @@ class ThreadsTest {
       Wait.seconds(30).until(() -> next.leadership().isPresent());
       assertTrue(b.map().get("last batch").join().isPresent());
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a lock", "a lock from a future", "a leadership"})
+  void aCloseHandsOverOnlyAfterTheJobOfAnotherThread(String name) throws Exception {
+    CompletableFuture<Hold> taken = new CompletableFuture<>();
+    CountDownLatch mayEnd = new CountDownLatch(1);
+    Coordination a = open("a");
+    a.lock("of the closing thread", MINUTE);
+    FutureTask<Void> job =
+        new FutureTask<>(() -> {
+          Hold hold = take(a, name);
+          taken.complete(hold);
+          mayEnd.await();
+          if (name.endsWith("future")) {
+            hold.close(); // The others end with their thread.
+          }
+          return null;
+        });
+    new Thread(job).start();
+    Hold hold = taken.get(30, SECONDS);
+
+    CompletableFuture<Void> closed = a.closeAsync();
+    try (Coordination b = open("b")) {
+      b.lock("of the closing thread", MINUTE).close();
+      assertFalse(hold.isHeld());
+      a.map().put("after each earlier command", "").join();
+      assertTrue(isListed(hold), "the hold was handed over while its job runs");
+    }
+    mayEnd.countDown();
+    job.get();
+    closed.get(30, SECONDS);
+    assertFalse(isListed(hold));
+  }
+
+  private static Hold take(Coordination coordination, String name) throws Exception {
+    if (name.endsWith("leadership")) {
+      Candidacy candidacy = coordination.campaign(name);
+      while (true) {
+        coordination.leader(name).join();
+        Optional<Hold> term = candidacy.leadership();
+        if (term.isPresent()) {
+          return term.get();
+        }
+      }
+    }
+    return name.endsWith("future")
+        ? coordination.lockAsync(name, MINUTE).get()
+        : coordination.lock(name, MINUTE);
+  }
+
+  private static boolean isListed(Hold hold) {
+    return Coordination.holders(client.group("jobs")).join().stream()
+        .anyMatch(holder -> holder.token() == hold.token());
   }
 
   @Test
