@@ -62,8 +62,15 @@ public interface Catalog {
    * the members does not answer. If these nodes do not run, {@link #drain} them first. After {@link
    * Status#TIMEOUT}, the group may be deleted while members still serve it; a repetition on the
    * same node waits for them again.
+   *
+   * <p>The call first waits up to 10 s until all {@linkplain Effects#send messages} of the group
+   * have replies, and otherwise fails with {@link Status#UNAVAILABLE}. The group then takes no
+   * further messages, for a minute if the deletion fails.
    */
   CompletableFuture<Void> deleteGroup(String name);
+
+  /** Like {@link #deleteGroup}, but drops the messages of the group that have no reply yet. */
+  CompletableFuture<Void> forceDeleteGroup(String name);
 
   /**
    * Deletes all {@link Shards} with a name, like {@link #deleteGroup}, but never a single group

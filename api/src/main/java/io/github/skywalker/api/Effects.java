@@ -38,7 +38,8 @@ public interface Effects {
    * @return false if nothing is sent: the backlog of unanswered messages is full, in this group or
    *     on the node of a member ({@link NodeOptions#maxBacklogBytes}), the name is too long or no
    *     valid Unicode, the command exceeds {@link #MAX_MESSAGE_BYTES}, or the group is below {@link
-   *     FeedOptions#sinceVersion}. The result is the same on all replicas.
+   *     FeedOptions#sinceVersion} or {@linkplain Catalog#deleteGroup being deleted}. The result is
+   *     the same on all replicas.
    */
   default boolean send(String group, byte[] command) {
     return send(group, command, 0);

@@ -157,7 +157,7 @@ public final class CommandPipeline {
       }
     }
     Instant now = Instant.ofEpochMilli(time);
-    feed.begin(instance, versions, value.marks());
+    feed.begin(instance, time, versions, value.marks());
     List<StateMachine> woken = wakeUps.begin(instance, now, value.marks().format());
     sessions.expire(time);
     MachineVersions next = versions.after(value.entries(), verdicts);
@@ -171,7 +171,7 @@ public final class CommandPipeline {
       hasSteps = false;
     }
     @Nullable Object[] outputs;
-    try (FeedPass messages = hasSteps ? new FeedPass(feed.state, commands) : null) {
+    try (FeedPass messages = hasSteps ? new FeedPass(feed.state, commands, time) : null) {
       var pass =
           new MachinePass(
               group,

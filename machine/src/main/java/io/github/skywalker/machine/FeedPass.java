@@ -33,7 +33,7 @@ final class FeedPass implements AutoCloseable {
   private final ReceivedTable.@Nullable Result[] results;
 
   /** Executes the steps on the tables. */
-  FeedPass(FeedState state, Commands commands) {
+  FeedPass(FeedState state, Commands commands, long millis) {
     List<Entry> entries = new ArrayList<>(commands.headers());
     this.state = state;
     this.messages = new FeedStep.@Nullable Deliver[entries.size()];
@@ -44,7 +44,7 @@ final class FeedPass implements AutoCloseable {
       Entry entry = entries.get(i);
       if (entry.machine() == Entry.FEED && commands.verdicts().get(i) == Verdict.EXECUTE) {
         FeedStep step = FeedEntries.stepOf(entry);
-        if (admit(i, step) && entry.targetMachine() != Entry.TOMBSTONE) {
+        if (admit(i, step, millis) && entry.targetMachine() != Entry.TOMBSTONE) {
           entries.set(i, FeedEntries.unwrap(entry, step));
         } else {
           skipped.set(i);
@@ -65,7 +65,7 @@ final class FeedPass implements AutoCloseable {
   }
 
   /** Executes a step on the tables. Returns whether it is a message or a reply that is due. */
-  private boolean admit(int i, FeedStep step) {
+  private boolean admit(int i, FeedStep step, long millis) {
     switch (step.getStepCase()) {
       case DELIVER ->
           messages[i] = state.received().admit(step.getDeliver()) ? step.getDeliver() : null;
@@ -75,6 +75,7 @@ final class FeedPass implements AutoCloseable {
       case REGISTER -> state.register(step.getRegister());
       case REMOVE -> state.remove(step.getRemove());
       case TRIM -> state.trimUpTo(step.getTrim());
+      case SEAL -> state.seal(millis);
       case STEP_NOT_SET -> {}
     }
     return messages[i] != null || replies[i] != null;

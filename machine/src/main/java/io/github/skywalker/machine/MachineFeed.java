@@ -163,11 +163,13 @@ public final class MachineFeed {
   }
 
   /** Begins a value. */
-  void begin(long value, ExecutedVersions versions, Marks marks) throws ExecutionFailedException {
+  void begin(long value, long millis, ExecutedVersions versions, Marks marks)
+      throws ExecutionFailedException {
     if (machine != null && !contains(value)) {
       instance = value;
       isComplete = false;
       reached(versions);
+      state.reached(millis);
       effects = isActive ? state.begin(marks.fullTargets()) : Effects.NONE;
     }
   }

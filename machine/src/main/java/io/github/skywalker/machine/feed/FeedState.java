@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FeedState {
   private static final int MAX_SHOWN_TARGETS = 100;
+
+  /** Outlasts the timeouts of a deletion. The log relies on this number. */
+  private static final long SEAL_MILLIS = 60_000;
 
   /** The parts of a node that a state uses. By default, it counts towards no limit. */
   public interface Host {
@@ -67,6 +71,7 @@ public final class FeedState {
     final ReceivedTable received;
     final PendingEffects effects;
     final SortedMap<String, ConsumerPosition> consumers = new ConcurrentSkipListMap<>();
+    OptionalLong sealedMillis = OptionalLong.empty();
 
     Tables(Host host) {
       this.files = host.newFiles();
@@ -147,6 +152,22 @@ public final class FeedState {
   public Effects begin(FullTargets full) {
     own().effects.begin(full);
     return own().effects;
+  }
+
+  /** Refuses messages from this value on, for a time. A deletion may fail. Rule O17. */
+  public void seal(long millis) {
+    own().sealedMillis = OptionalLong.of(millis);
+    own().effects.isSealed = true;
+  }
+
+  /** Takes the time of the next value, which may end the {@link #seal}. */
+  public void reached(long millis) {
+    Tables own = own();
+    if (own.sealedMillis.isPresent()
+        && Math.abs(millis - own.sealedMillis.getAsLong()) >= SEAL_MILLIS) {
+      own.sealedMillis = OptionalLong.empty();
+    }
+    own.effects.isSealed = own.sealedMillis.isPresent();
   }
 
   /** Publishes the events and messages of a value that all machines have executed. */
@@ -315,6 +336,7 @@ public final class FeedState {
   public Checkpoint.Snapshot capture() {
     FeedImage.Builder image = FeedImage.newBuilder();
     image.addAllConsumers(tables.consumers.values());
+    tables.sealedMillis.ifPresent(image::setSealedMillis);
     return tables.events.capture(image, messages());
   }
 
@@ -376,6 +398,8 @@ public final class FeedState {
 
   private void restoreTables(FeedImage image, HeldMessages messages) {
     own().effects.clear();
+    own().sealedMillis =
+        image.hasSealedMillis() ? OptionalLong.of(image.getSealedMillis()) : OptionalLong.empty();
     own().consumers.clear();
     image.getConsumersList().forEach(each -> own().consumers.put(each.getName(), each));
     own().sent.restore(messages);

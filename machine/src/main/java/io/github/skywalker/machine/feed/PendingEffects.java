@@ -39,6 +39,9 @@ final class PendingEffects implements Effects {
 
   private FullTargets full = FullTargets.NONE;
 
+  /** Whether the group is about to be deleted, and so takes no messages. Rule O17. */
+  boolean isSealed;
+
   PendingEffects(SentTable sent, SpillStore results) {
     this.sent = sent;
     this.events = new PendingEvents(results);
@@ -76,7 +79,8 @@ final class PendingEffects implements Effects {
     requireExecution();
     // UTF-8 would turn a single surrogate into "?", and so into the name of another group.
     boolean isSent =
-        group.length() <= Catalog.MAX_NAME_CHARACTERS
+        !isSealed
+            && group.length() <= Catalog.MAX_NAME_CHARACTERS
             && command.length <= MAX_MESSAGE_BYTES
             && group.equals(new String(group.getBytes(UTF_8), UTF_8))
             && sent.reserve(group, command.length, full.contains(group));

@@ -2,6 +2,7 @@ package io.github.skywalker.machine.feed;
 
 import static io.github.skywalker.proto.MessageResult.Outcome.EXECUTED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -297,5 +298,21 @@ final class PendingEffectsTest {
         IllegalArgumentException.class,
         () -> effects.emit(new byte[1], new byte[Effects.MAX_EVENT_BYTES]));
     assertEquals(1, effects.savepoint());
+  }
+
+  @Test
+  void aSealRefusesMessagesForAMinuteAlsoAfterACheckpoint() throws IOException {
+    Effects effects = feed.begin(FullTargets.NONE);
+    feed.seal(5_000);
+    assertFalse(effects.send("b", new byte[1]));
+    feed.end(1, 5_000, FeedOptions.DEFAULT);
+    Checkpoint.Snapshot snapshot = feed.capture();
+    feed.clear();
+    restoreFrom(snapshot);
+
+    feed.reached(64_999);
+    assertFalse(feed.begin(FullTargets.NONE).send("b", new byte[1]));
+    feed.reached(65_000);
+    assertTrue(feed.begin(FullTargets.NONE).send("b", new byte[1]));
   }
 }

@@ -167,12 +167,19 @@ final class CatalogCalls implements Catalog {
 
   @Override
   public CompletableFuture<Void> deleteGroup(String name) {
-    return toUser(endings.delete(GroupCreation.checkName(name), Meaning.GROUP_OR_MARKED_SHARDS));
+    return toUser(
+        endings.delete(GroupCreation.checkName(name), Meaning.GROUP_OR_MARKED_SHARDS, false));
+  }
+
+  @Override
+  public CompletableFuture<Void> forceDeleteGroup(String name) {
+    return toUser(
+        endings.delete(GroupCreation.checkName(name), Meaning.GROUP_OR_MARKED_SHARDS, true));
   }
 
   @Override
   public CompletableFuture<Void> deleteShards(String name) {
-    return toUser(endings.delete(Shard.checkName(name), Meaning.SHARDS));
+    return toUser(endings.delete(Shard.checkName(name), Meaning.SHARDS, false));
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogCommands;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.messages.MessageCalls;
 import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.NodeResources;
@@ -52,6 +53,7 @@ final class GroupEndings {
   private final ClusterView view;
   private final CatalogAccess access;
   private final Surveys surveys;
+  private final OwedMessages owed;
 
   /** The waits that pause between two surveys. */
   private final Set<Ending> pausing = new LinkedHashSet<>();
@@ -66,13 +68,19 @@ final class GroupEndings {
   /** The number of deletions and recoveries that all running nodes have known. */
   private volatile long knownRemovals = -1;
 
-  GroupEndings(NodeResources resources, ClusterView view, CatalogAccess access, Surveys surveys) {
+  GroupEndings(
+      NodeResources resources,
+      ClusterView view,
+      CatalogAccess access,
+      Surveys surveys,
+      MessageCalls calls) {
     this.loop = resources.loops().ofManagement();
     this.clock = resources.clock();
     this.leaseNanos = resources.options().lease().toNanos();
     this.view = view;
     this.access = access;
     this.surveys = surveys;
+    this.owed = new OwedMessages(resources, view, surveys, calls);
   }
 
   private <T extends @Nullable Object> CompletableFuture<T> whenCurrent(
@@ -203,11 +211,11 @@ final class GroupEndings {
   }
 
   /** See {@link Catalog#deleteGroup} and {@link Catalog#deleteShards}. */
-  CompletableFuture<Void> delete(String name, Meaning meaning) {
+  CompletableFuture<Void> delete(String name, Meaning meaning, boolean dropsMessages) {
     return access
         .catchUp()
         .exceptionallyCompose(failure -> refuseDeletion(name, failure))
-        .thenComposeAsync(applied -> deleteNow(name, meaning), loop);
+        .thenComposeAsync(applied -> deleteNow(name, meaning, dropsMessages), loop);
   }
 
   /** Turns a timeout before the deletion into a refusal, unless an earlier call has deleted. */
@@ -225,7 +233,7 @@ final class GroupEndings {
     return CompletableFuture.failedFuture(failure);
   }
 
-  private CompletableFuture<Void> deleteNow(String name, Meaning meaning) {
+  private CompletableFuture<Void> deleteNow(String name, Meaning meaning, boolean dropsMessages) {
     List<CatalogGroup> rows =
         meaning == Meaning.SHARDS
             ? view.catalog().shardsOf(name).toList()
@@ -250,7 +258,8 @@ final class GroupEndings {
             ? CatalogCommand.newBuilder().setDeleteShards(name)
             : CatalogCommand.newBuilder().setDelete(name);
     return forAll(rows, this::requireReachable)
-        .thenCompose(reachable -> access.submit(command))
+        .thenCompose(reachable -> owed.settle(dropsMessages ? List.of() : rows))
+        .thenCompose(settled -> access.submit(command))
         .thenCompose(done ->
             awaitDeletion(
                 name,
@@ -469,6 +478,7 @@ final class GroupEndings {
   /** Fails the calls that wait for other nodes. Thread: management loop. */
   void stop() {
     surveys.stop();
+    owed.stop();
     List.copyOf(pausing).forEach(Ending::resume);
   }
 }

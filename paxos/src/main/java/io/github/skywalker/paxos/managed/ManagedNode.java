@@ -155,7 +155,7 @@ public final class ManagedNode implements Visitors {
             votes,
             this::listen);
     this.surveys = new Surveys(resources, network, view, access, replicas::isOpening);
-    this.endings = new GroupEndings(resources, view, access, surveys);
+    this.endings = new GroupEndings(resources, view, access, surveys, betweenGroups);
     Newcomers newcomers = new Newcomers(resources, view);
     this.joining = new Joining(resources, cluster, network, view, newcomers, this::joined);
 

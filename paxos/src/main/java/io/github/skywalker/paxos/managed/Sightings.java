@@ -9,8 +9,10 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.SurveyAnswer;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
@@ -86,6 +88,16 @@ final class Sightings {
               : new Layout.Replica(node, replica.getVotes(), replica.getChosenUpTo()));
     }
     return all;
+  }
+
+  /** Returns the backlog of the replica that has executed the most; empty if none has a feed. */
+  Optional<SurveyAnswer.SentBacklog> backlogOf(int group) {
+    return replicas.row(group).values().stream()
+        .filter(SurveyAnswer.OpenReplica::hasBacklog)
+        .map(SurveyAnswer.OpenReplica::getBacklog)
+        .max(
+            Comparator.comparingLong(SurveyAnswer.SentBacklog::getAppliedUpTo)
+                .thenComparing(backlog -> !backlog.getIsHalted()));
   }
 
   /** Returns the members of a group that vote. */

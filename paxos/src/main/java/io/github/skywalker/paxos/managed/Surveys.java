@@ -166,14 +166,18 @@ final class Surveys {
       for (int group : question.getGroupsList()) {
         if ((isSelf && isOpening.test(group)) || view.replica(node, group).isReported()) {
           ReplicaFacts replica = view.replica(node, group);
-          answer
-              .addReplicasBuilder()
-              .setGroup(group)
-              .setNode(node)
-              .setIsOpening(!view.replica(node, group).isReported())
-              .setVotes(replica.votes())
-              .setChosenUpTo(replica.chosenUpTo())
-              .setDeletedUpTo(isSelf ? deletedByWitness(group) : 0);
+          SurveyAnswer.OpenReplica.Builder open =
+              answer
+                  .addReplicasBuilder()
+                  .setGroup(group)
+                  .setNode(node)
+                  .setIsOpening(!view.replica(node, group).isReported())
+                  .setVotes(replica.votes())
+                  .setChosenUpTo(replica.chosenUpTo())
+                  .setDeletedUpTo(isSelf ? deletedByWitness(group) : 0);
+          if (isSelf) {
+            OwedMessages.backlogOf(view.local(group)).ifPresent(open::setBacklog);
+          }
         }
       }
     }

@@ -5,6 +5,7 @@ import static io.github.skywalker.paxos.operations.Operation.Scope.NAMED_NODE;
 import static io.github.skywalker.paxos.operations.Parameter.ANY_GROUP;
 import static io.github.skywalker.paxos.operations.Parameter.ANY_ZONE;
 import static io.github.skywalker.paxos.operations.Parameter.COUNT;
+import static io.github.skywalker.paxos.operations.Parameter.FORCE;
 import static io.github.skywalker.paxos.operations.Parameter.FROM;
 import static io.github.skywalker.paxos.operations.Parameter.GROUP;
 import static io.github.skywalker.paxos.operations.Parameter.ID;
@@ -380,11 +381,12 @@ public final class Operations {
                 "delete-group",
                 "Deletes a managed group with all its data.",
                 (catalog, request) ->
-                    catalog
-                        .deleteGroup(request.text(NAME))
+                    (request.text(FORCE).equals("true")
+                            ? catalog.forceDeleteGroup(request.text(NAME))
+                            : catalog.deleteGroup(request.text(NAME)))
                         .thenApply(done -> CatalogEffects.named(request)))
             .says("Group \"{name}\" is deleted.")
-            .takes(NAME)
+            .takes(NAME, FORCE)
             .warns(
                 "All nodes will delete the log and the checkpoints of group \"{name}\" for good."),
         changesCatalog(

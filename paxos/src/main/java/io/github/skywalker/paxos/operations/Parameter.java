@@ -91,18 +91,9 @@ public record Parameter(
           Kind.TEXT,
           true,
           word -> {});
-  static final Parameter LACKING =
-      new Parameter(
-          "lacking",
-          "only the groups that lack replicas",
-          Kind.FLAG,
-          true,
-          word -> {
-            if (!word.equals("true") && !word.equals("false")) {
-              throw new IllegalArgumentException(
-                  "The parameter \"lacking\" is true or false; got " + word);
-            }
-          });
+  static final Parameter LACKING = flag("lacking", "only the groups that lack replicas");
+  static final Parameter FORCE =
+      flag("force", "drops the messages of the group that have no reply");
 
   static final Parameter INSTANCE =
       new Parameter(
@@ -180,5 +171,19 @@ public record Parameter(
   public String label() {
     String word = kind == Kind.FLAG ? "--" + name : name.toUpperCase(Locale.ROOT);
     return isOptional ? "[" + word + "]" : word;
+  }
+
+  private static Parameter flag(String name, String help) {
+    return new Parameter(
+        name,
+        help,
+        Kind.FLAG,
+        true,
+        word -> {
+          if (!word.equals("true") && !word.equals("false")) {
+            throw new IllegalArgumentException(
+                "The parameter \"" + name + "\" is true or false; got " + word);
+          }
+        });
   }
 }

@@ -7,7 +7,9 @@ import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.proto.MessageAnswer;
 import io.github.skywalker.proto.MessageCall;
 import io.github.skywalker.proto.MessageImage;
+import io.github.skywalker.proto.SentMessages;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 
@@ -29,6 +31,18 @@ public record MessageCalls(IntFunction<RequestRouter<Integer>> routers, Duration
   CompletableFuture<MessageImage> tables(int group) {
     return call(group, MessageCall.newBuilder().setTables(true))
         .thenApply(MessageAnswer::getTables);
+  }
+
+  /** See {@link MessageReceiver#awaited}. A node of 0.8.0 answers with its tables. */
+  public CompletableFuture<Optional<String>> awaited(int group, boolean seals) {
+    return call(group, MessageCall.newBuilder().setTables(true).setSeals(seals))
+        .thenApply(answer ->
+            answer.hasAwaited()
+                ? Optional.of(answer.getAwaited())
+                : answer.getTables().getSentList().stream()
+                    .filter(sent -> sent.getWaitingCount() > 0)
+                    .map(SentMessages::getTarget)
+                    .findFirst());
   }
 
   private CompletableFuture<MessageAnswer> call(int group, MessageCall.Builder call) {

@@ -98,6 +98,23 @@ public record MessageReceiver(Group group) {
     }
   }
 
+  /** Returns a target that has not answered all messages, after a seal if wanted. Rule O17. */
+  public CompletableFuture<MessageAnswer> awaited(boolean seals) {
+    CompletableFuture<?> current =
+        seals && group.applier().machines().feed().isActiveIn(group.view().versions())
+            ? GroupCalls.propose(
+                group, Entry.TOMBSTONE, List.of(FeedStep.newBuilder().setSeal(true).build()))
+            : CompletableFuture.completedFuture(null);
+    return current.thenCompose(
+        done -> group.reads().libraryRead(ReadConsistency.LINEARIZABLE, this::readAwaited));
+  }
+
+  private MessageAnswer readAwaited() {
+    MessageAnswer.Builder answer = MessageAnswer.newBuilder();
+    group.applier().feed().unanswered().keySet().stream().findFirst().ifPresent(answer::setAwaited);
+    return answer.build();
+  }
+
   /** Returns the tables of the sent and the received messages, without commands and outputs. */
   public CompletableFuture<MessageAnswer> tables() {
     return group.reads().libraryRead(ReadConsistency.LINEARIZABLE, this::readTables);

@@ -156,7 +156,9 @@ final class CallRequests {
     }
     MessageCall call = MessageCall.parseFrom(request.getValue());
     MessageReceiver receiver = new MessageReceiver(group);
-    return (call.hasDeliver() ? receiver.deliver(call.getDeliver()) : receiver.tables())
+    return (call.hasDeliver()
+            ? receiver.deliver(call.getDeliver())
+            : call.hasSeals() ? receiver.awaited(call.getSeals()) : receiver.tables())
         .thenApply(MessageAnswer::toByteArray);
   }
 
