@@ -49,6 +49,7 @@ public final class BuiltInState {
   private Ballot masterBallot = Ballot.ZERO;
   private long executedUpTo;
   private long time;
+  private long tokenBase;
   private MachineVersions versions = MachineVersions.NONE;
 
   /** Creates the state before the first instance. */
@@ -92,7 +93,15 @@ public final class BuiltInState {
    */
   public GroupImage image() {
     return new GroupImage(
-        executedUpTo, founding, membership, master, masterBallot, origins.rows(), time, versions);
+        executedUpTo,
+        founding,
+        membership,
+        master,
+        masterBallot,
+        origins.rows(),
+        time,
+        versions,
+        tokenBase);
   }
 
   /**
@@ -136,6 +145,7 @@ public final class BuiltInState {
     masterBallot = image.masterBallot();
     executedUpTo = image.instance();
     time = image.time();
+    tokenBase = image.tokenBase();
     versions = image.versions();
     origins.restore(image.origins());
   }
@@ -147,6 +157,11 @@ public final class BuiltInState {
    */
   public static boolean haveSameNodes(Membership one, Membership other) {
     return one.members().equals(other.members()); // The sets compare only the ids.
+  }
+
+  /** Returns the number that users see added to the version of each master. Rule L9. */
+  public long tokenBase() {
+    return tokenBase;
   }
 
   /** Returns the founding membership of the group. */
@@ -234,6 +249,7 @@ public final class BuiltInState {
   private void elect(long instance, Value.Mastership mastership) {
     Optional<Member> member = membership.find(mastership.node());
     if (member.isPresent() && mastership.ballot().above(masterBallot)) {
+      tokenBase = master == null ? mastership.tokenBase() : tokenBase;
       master = new Master(member.get(), instance);
       masterBallot = mastership.ballot();
     }

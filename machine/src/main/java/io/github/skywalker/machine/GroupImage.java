@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param origins the last executed entry of every origin, by node id
  * @param time the {@link Timestamp} of the group; 0 if it has none
  * @param versions the versions that the machines have reached
+ * @param tokenBase see {@link BuiltInState#tokenBase}
  */
 public record GroupImage(
     long instance,
@@ -37,7 +38,8 @@ public record GroupImage(
     Ballot masterBallot,
     SortedMap<Integer, OriginTable.Row> origins,
     long time,
-    MachineVersions versions) {
+    MachineVersions versions,
+    long tokenBase) {
 
   private static final byte FORMAT = 1;
 
@@ -47,6 +49,9 @@ public record GroupImage(
   /** The format of a state in which a machine has a version. */
   private static final byte FORMAT_WITH_VERSIONS = 3;
 
+  /** The format of a state with a base for tokens. */
+  private static final byte FORMAT_WITH_BASE = 4;
+
   /**
    * Copies {@code origins}, and checks that the components are consistent.
    *
@@ -55,6 +60,7 @@ public record GroupImage(
   public GroupImage {
     if (instance < 1
         || time < 0
+        || tokenBase < 0
         || founding.version() != 0
         || founding.members().isEmpty()
         || membership.members().isEmpty()
@@ -78,7 +84,7 @@ public record GroupImage(
   public static GroupImage ofFounders(
       long instance, Membership founding, long time, MachineVersions versions) {
     return new GroupImage(
-        instance, founding, founding, null, Ballot.ZERO, new TreeMap<>(), time, versions);
+        instance, founding, founding, null, Ballot.ZERO, new TreeMap<>(), time, versions, 0);
   }
 
   /** Encodes the state for {@link #decode}. Equal states have equal bytes. */
@@ -94,6 +100,9 @@ public record GroupImage(
         byte[] encoded = versions.encode();
         out.writeInt(encoded.length);
         out.write(encoded);
+      }
+      if (format >= FORMAT_WITH_BASE) {
+        out.writeLong(tokenBase);
       }
       out.writeLong(instance);
       write(out, founding);
@@ -121,7 +130,9 @@ public record GroupImage(
 
   /** Returns the oldest format that can hold this state. */
   private byte format() {
-    if (!versions.isNone()) {
+    if (tokenBase != 0) {
+      return FORMAT_WITH_BASE;
+    } else if (!versions.isNone()) {
       return FORMAT_WITH_VERSIONS;
     }
     return time == 0 ? FORMAT : FORMAT_WITH_TIME;
@@ -154,18 +165,19 @@ public record GroupImage(
   public static GroupImage decode(byte[] bytes) throws MalformedValueException {
     try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
       byte format = in.readByte();
-      if (format < FORMAT || format > FORMAT_WITH_VERSIONS) {
+      if (format < FORMAT || format > FORMAT_WITH_BASE) {
         throw new MalformedValueException(
             "group state has format "
                 + format
                 + ", but this version reads only formats up to "
-                + FORMAT_WITH_VERSIONS);
+                + FORMAT_WITH_BASE);
       }
       long time = format >= FORMAT_WITH_TIME ? in.readLong() : 0;
       MachineVersions versions =
           format >= FORMAT_WITH_VERSIONS
               ? MachineVersions.decode(ByteBuffer.wrap(in.readNBytes(in.readInt())))
               : MachineVersions.NONE;
+      long tokenBase = format >= FORMAT_WITH_BASE ? in.readLong() : 0;
       long instance = in.readLong();
       Membership founding = readMembers(in, in.readLong());
       Membership membership = readMembers(in, in.readLong());
@@ -189,7 +201,15 @@ public record GroupImage(
       }
       GroupImage image =
           new GroupImage(
-              instance, founding, membership, master, masterBallot, origins, time, versions);
+              instance,
+              founding,
+              membership,
+              master,
+              masterBallot,
+              origins,
+              time,
+              versions,
+              tokenBase);
       if (!Arrays.equals(image.encode(), bytes)) { // For example, a member is repeated.
         throw new MalformedValueException("group state differs from the encoding of its content");
       }

@@ -25,7 +25,7 @@ import java.util.List;
  *       {@link #REQUEST}), length, payload.
  *   <li>for a membership change: expected version, node, boot count, request number, number of
  *       steps, and then for each step: its type and parameters.
- *   <li>for a master entry: node, lease in nanoseconds, ballot.
+ *   <li>for a master entry: node, lease in nanoseconds, ballot, and in format 2 the base of tokens.
  * </ul>
  *
  * <p>Numbers are varints: seven bits in each byte, the lowest bits first. The flags also hold the
@@ -35,7 +35,7 @@ final class ValueCodec {
 
   private static final byte FORMAT = 1;
 
-  /** The format of batches with a time or a request id. */
+  /** The format of batches with a time or a request id, and of master entries with a base. */
   private static final byte FORMAT_WITH_TIME = 2;
 
   /**
@@ -249,7 +249,7 @@ final class ValueCodec {
   static Value mastership(Value.Mastership mastership) {
     byte[] buffer = new byte[64];
     ByteWriter out = new ByteWriter(buffer);
-    out.put(FORMAT);
+    out.put(mastership.tokenBase() == 0 ? FORMAT : FORMAT_WITH_TIME);
     out.put(Value.Kind.MASTER.code());
     out.putVarint(mastership.node());
     out.putVarint(mastership.leaseNanos());
@@ -257,6 +257,9 @@ final class ValueCodec {
     out.putVarint(mastership.ballot().round());
     out.putVarint(mastership.ballot().node());
     out.putVarint(mastership.ballot().boot());
+    if (mastership.tokenBase() != 0) {
+      out.putVarint(mastership.tokenBase());
+    }
     return new Value(Value.Kind.MASTER, Arrays.copyOf(buffer, out.position()), 0, mastership);
   }
 
@@ -296,7 +299,8 @@ final class ValueCodec {
 
   private static Value decode(Value.Kind kind, boolean hasTime, byte[] bytes, ByteReader in)
       throws MalformedValueException {
-    if (bytes[0] != FORMAT && kind != Value.Kind.BATCH) {
+    boolean hasTokenBase = kind == Value.Kind.MASTER && bytes[0] == FORMAT_WITH_TIME;
+    if (bytes[0] != FORMAT && kind != Value.Kind.BATCH && !hasTokenBase) {
       throw new MalformedValueException("value of kind " + kind + " has a time or marks");
     }
     return switch (kind) {
@@ -316,16 +320,20 @@ final class ValueCodec {
         yield new Value(kind, bytes, time, entries);
       }
       case CHANGE -> new Value(kind, bytes, 0, change(bytes, in));
-      case MASTER -> new Value(kind, bytes, 0, mastership(in));
+      case MASTER -> new Value(kind, bytes, 0, mastership(in, hasTokenBase));
       case NOOP -> new Value(kind, bytes, 0, null);
     };
   }
 
-  private static Value.Mastership mastership(ByteReader in) {
+  private static Value.Mastership mastership(ByteReader in, boolean hasTokenBase) {
     int node = getInt(in);
     long leaseNanos = get(in);
-    return new Value.Mastership(
-        node, leaseNanos, Ballot.shared(get(in), get(in), getInt(in), getInt(in)));
+    Ballot ballot = Ballot.shared(get(in), get(in), getInt(in), getInt(in));
+    long tokenBase = hasTokenBase ? get(in) : 0;
+    if (hasTokenBase && tokenBase <= 0) {
+      throw new IllegalArgumentException("the base " + tokenBase + " for tokens");
+    }
+    return new Value.Mastership(node, leaseNanos, ballot, tokenBase);
   }
 
   private static List<Entry> entries(byte[] bytes, int knownFlags, ByteReader in)

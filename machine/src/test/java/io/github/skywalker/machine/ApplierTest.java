@@ -592,7 +592,8 @@ class ApplierTest {
             Ballot.ZERO,
             new TreeMap<>(Map.of(1, new OriginTable.Row(1, 20))),
             0,
-            MachineVersions.NONE));
+            MachineVersions.NONE,
+            0));
     applier.queue().restore(20, 0, source, true);
     for (int i = 21; i <= 40; i++) {
       decide(later, new Entry(1, 1, i, MACHINE, 0, new byte[100], 0, 100));

@@ -32,7 +32,8 @@ class MutatedImagesTest {
           Ballot.ZERO,
           new TreeMap<>(),
           0,
-          MachineVersions.NONE);
+          MachineVersions.NONE,
+          0);
 
   private static GroupImage old() {
     TreeMap<Integer, OriginTable.Row> origins = new TreeMap<>();
@@ -48,7 +49,8 @@ class MutatedImagesTest {
         new Ballot(900, 12, 4, 3),
         origins,
         1_800_000_000_000L,
-        MachineVersions.NONE);
+        MachineVersions.NONE,
+        0);
   }
 
   @Test

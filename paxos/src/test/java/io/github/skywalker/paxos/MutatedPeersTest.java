@@ -163,7 +163,8 @@ final class MutatedPeersTest {
                         new Ballot(OFFERED_INSTANCE - 2, 1_000, 2, 1_000),
                         new TreeMap<>(Map.of(2, new OriginTable.Row(1_000, 1))),
                         0,
-                        MachineVersions.NONE)
+                        MachineVersions.NONE,
+                        0)
                     .encode(),
                 List.of(new CheckpointManifest.Item("machine-1001/executed", 18, crc(file))))
             .encode();

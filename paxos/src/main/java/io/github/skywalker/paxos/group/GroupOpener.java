@@ -46,6 +46,7 @@ import org.slf4j.LoggerFactory;
  * or halts (Rules X1, X2). An opener is used once.
  */
 public final class GroupOpener {
+  private static final int FORMAT_WITH_TOKEN_BASE = 9;
 
   private static final String REPLACE_NODE =
       " Votes may be lost, so the group only learns and serves reads on this node. Replace the node"
@@ -293,7 +294,8 @@ public final class GroupOpener {
         services.resources().world().seed(),
         group.id(),
         group.useMaster() && group.fastFailover(),
-        originBoot);
+        originBoot,
+        storage.directory().finalizedFormat() >= FORMAT_WITH_TOKEN_BASE);
   }
 
   private Membership founding(LogRecordCodec.@Nullable State state) throws IOException {

@@ -37,6 +37,7 @@ public final class GroupView {
   private final Membership membership;
   private final @Nullable Master master;
   private final Ballot masterBallot;
+  private final long tokenBase;
   private final Ballot prepared;
   private final Ballot promised;
   private final boolean released;
@@ -67,6 +68,7 @@ public final class GroupView {
     this.membership = state.membership();
     this.master = state.master();
     this.masterBallot = state.masterBallot();
+    this.tokenBase = state.tokenBase();
     this.prepared = replica.prepared();
     this.promised = replica.promised();
     this.released = replica.isReleased();
@@ -90,6 +92,7 @@ public final class GroupView {
     this.membership = core.membership;
     this.master = core.master;
     this.masterBallot = core.masterBallot;
+    this.tokenBase = core.tokenBase;
     this.prepared = Ballot.ZERO;
     this.promised = core.promised;
     this.released = core.released;
@@ -164,6 +167,16 @@ public final class GroupView {
 
   public Optional<Master> master() {
     return Optional.ofNullable(master);
+  }
+
+  /** Like {@link #master}, with the fencing token in place of the instance. Rule L9. */
+  public Optional<Master> masterForUsers() {
+    return master().map(own -> new Master(own.member(), tokenBase + own.version()));
+  }
+
+  /** Returns the instance of the master entry that has a fencing token. */
+  long instanceOf(long token) {
+    return token - tokenBase;
   }
 
   /** The ballot of the master entry that was executed last. */

@@ -211,7 +211,11 @@ final class OutcomeHandler implements Outcome.Handler {
               parts
                   .status()
                   .ownMastership()
-                  .or(() -> parts.view().master().filter(other -> other.member().nodeId() != node)),
+                  .or(() ->
+                      parts
+                          .view()
+                          .masterForUsers()
+                          .filter(other -> other.member().nodeId() != node)),
               toApplication());
     }
   }

@@ -326,7 +326,8 @@ public final class ProposalCheck {
     }
     OptionalLong fence = how.masterVersion();
     Optional<Master> master = now.master();
-    if (fence.isPresent() && (master.isEmpty() || master.get().version() != fence.getAsLong())) {
+    if (fence.isPresent()
+        && (master.isEmpty() || master.get().version() != now.instanceOf(fence.getAsLong()))) {
       String detail = "the expected master version is not the current one in group ";
       return refused(Status.CONFLICT, master, detail + labels.ofGroup(options.id()));
     }
@@ -417,6 +418,12 @@ public final class ProposalCheck {
       containsNode = membership;
     }
     return true;
+  }
+
+  /** Returns the instance of the master entry on which an accepted proposal relies, or 0. */
+  long fenceOf(ProposeOptions how) {
+    OptionalLong token = how.masterVersion();
+    return token.isPresent() ? facts.viewForUsers().instanceOf(token.getAsLong()) : 0;
   }
 
   /** Returns whether a machine needs the time of the group, which has none yet. */

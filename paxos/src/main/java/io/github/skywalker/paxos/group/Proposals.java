@@ -425,7 +425,7 @@ public final class Proposals {
     return new Event.Proposal(
         new Caller(callback, now, acceptedBytes, how.requestId().isPresent()),
         machine,
-        how.masterVersion().orElse(0),
+        check.fenceOf(how),
         value,
         how.requestId().orElse(null),
         checks,

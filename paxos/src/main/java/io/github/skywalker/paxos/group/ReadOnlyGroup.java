@@ -217,7 +217,7 @@ public final class ReadOnlyGroup implements GroupMembers {
         parts.context().node(),
         now.phase(),
         now.membership(),
-        now.master(),
+        now.masterForUsers(),
         status.isMaster(),
         now.promised().toString(),
         now.chosenUpTo(),

@@ -63,7 +63,9 @@ public final class ReplicaStatus {
   /** The mastership of this node, while its lease is live. Never that of another node. */
   public Optional<Master> ownMastership() {
     GroupView now = viewForUsers();
-    return now.leads() && lease.leftNanos(clock.nanos()) > 0 ? now.master() : Optional.empty();
+    return now.leads() && lease.leftNanos(clock.nanos()) > 0
+        ? now.masterForUsers()
+        : Optional.empty();
   }
 
   /** Whether this node is master, with a live lease. */

@@ -118,7 +118,8 @@ public final class Plain {
         seed,
         0,
         false,
-        boot);
+        boot,
+        false);
   }
 
   /** Returns the grants of a node that is never suspended. */

@@ -7,6 +7,7 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.feed.GroupCalls;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
@@ -237,13 +238,14 @@ final class Courier {
    */
   private CompletableFuture<Void> unbind(int deleted) {
     FeedStep.Bind.Builder change = FeedStep.Bind.newBuilder().setFrom(deleted);
-    Master master = group.view().master().orElse(null);
+    GroupView now = group.view();
+    Master master = now.master().orElse(null);
     if (master == null || master.member().nodeId() != view.self()) {
       return bind(change);
     }
     return bind(
         change.setOfferedUpTo(Math.max(master.version(), offers.upTo(target))),
-        ProposeOptions.DEFAULT.withMasterVersion(master.version()));
+        ProposeOptions.DEFAULT.withMasterVersion(now.masterForUsers().orElseThrow().version()));
   }
 
   private CompletableFuture<Void> bind(FeedStep.Bind.Builder change) {

@@ -63,7 +63,7 @@ public record ReplicaCalls(
 
   @Override
   public Optional<Master> master() {
-    return groups.find(group).view().master();
+    return groups.find(group).view().masterForUsers();
   }
 
   @Override

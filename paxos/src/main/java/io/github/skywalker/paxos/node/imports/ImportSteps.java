@@ -324,7 +324,8 @@ public final class ImportSteps {
             Ballot.ZERO,
             new TreeMap<>(),
             0,
-            MachineVersions.of(chosen.getVersionsMap()));
+            MachineVersions.of(chosen.getVersionsMap()),
+            0);
     return CompletableFuture.runAsync(
         () -> {
           GroupCheckpoints kept = Objects.requireNonNull(group.checkpoints());

@@ -14,6 +14,7 @@ import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
 final class GroupTime {
 
   private static final long NANOS_PER_MILLI = 1_000_000;
+  private static final long MICROS_PER_MILLI = 1_000;
 
   /** The shortest time between two empty values for a machine that wants to be called again. */
   static final long MIN_PAUSE_NANOS = 10_000_000;
@@ -115,6 +116,11 @@ final class GroupTime {
     // Rule T2. At half the speed, the clocks catch up with a group that is a little ahead.
     boolean isNear = agrees && last - own <= WallClocks.MAX_STEP_MILLIS;
     return last + (isNear ? passed / 2 : passed);
+  }
+
+  /** Returns a number above the tokens of the group from which this one was copied. Rule L9. */
+  long tokenBase() {
+    return Math.max(clocks.millis(), last) * MICROS_PER_MILLI;
   }
 
   /** Returns the {@link Timestamp} for a new value; 0 if it gets none. */

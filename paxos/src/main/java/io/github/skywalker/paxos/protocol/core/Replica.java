@@ -52,6 +52,7 @@ public final class Replica {
    * @param seed the seed of the random delays
    * @param group the id of the group
    * @param fastFailover whether the grant to a master that is gone may be overridden: Rule F1
+   * @param raisesTokens whether all nodes can read a master entry with a base for tokens
    */
   public record Options(
       int self,
@@ -66,7 +67,8 @@ public final class Replica {
       long seed,
       int group,
       boolean fastFailover,
-      int originBoot) {}
+      int originBoot,
+      boolean raisesTokens) {}
 
   /**
    * How many windows of chosen values stay in memory. Two are enough for a node that lags by a

@@ -250,7 +250,8 @@ final class ScriptedCluster {
                     id,
                     0,
                     fast.contains(id),
-                    boot),
+                    boot,
+                    false),
             watcher);
     testNodes.put(id, testNode);
     testNode.start(Long.MIN_VALUE);
