@@ -163,7 +163,7 @@ final class Claims {
     for (Claim claim : List.copyOf(retained)) {
       Hold hold = Objects.requireNonNull(claim.hold);
       boolean isUsed =
-          isRetaining || hold.isUsedByCallback() || (closer != null && hold.mayBeInUse(closer));
+          isRetaining || hold.isUsedByCallback() || (closer != null && hold.isInUse(closer));
       if (hold.isClosed() || !isUsed) {
         retained.remove(claim);
         handOver(claim);

@@ -271,7 +271,7 @@ public final class Coordination implements AutoCloseable {
    * <ul>
    *   <li>a thread that has taken a lock, until it closes the lock or ends
    *   <li>a lock from a future, until it is closed, unless it has a callback for its loss
-   *   <li>a virtual thread that has got {@link Candidacy#leadership}, until it ends
+   *   <li>a thread that has got {@link Candidacy#leadership}, until it ends or is idle in its pool
    * </ul>
    *
    * <p>The tasks of leaders are interrupted afterwards, and keep their locks until they return.
@@ -305,9 +305,8 @@ public final class Coordination implements AutoCloseable {
   /**
    * Ends all holds, waits and watches, and then the lease with its keys. The holders are told of
    * their loss at once. Each hold is handed over when its task and callbacks have returned, and the
-   * work that {@link #suspend} lists has ended. Each other thread that has got a {@link
-   * Candidacy#leadership} counts as such work until it ends, so shut your pools down first. Until
-   * then the lease is renewed and the map works, as long as the node or client is open.
+   * work that {@link #suspend} lists has ended. Until then the lease is renewed and the map works,
+   * as long as the node or client is open.
    *
    * <p>Waits for at most a lease; not at all in the task of a leader, or in a callback for a loss.
    * To wait without a limit, first wait for {@link #suspend}.

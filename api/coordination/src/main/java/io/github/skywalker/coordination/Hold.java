@@ -1,6 +1,5 @@
 package io.github.skywalker.coordination;
 
-import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,9 +54,6 @@ public final class Hold implements AutoCloseable {
   private boolean isClosed;
   private boolean isAwaited;
   private final Users users = new Users();
-
-  /** The threads that have got this leadership, and may outlast their jobs. */
-  private final Users visitors = new Users();
 
   /** The hold whose task or callback has taken this lock, or null. */
   private volatile @Nullable Hold takenIn;
@@ -179,10 +174,8 @@ public final class Hold implements AutoCloseable {
   boolean enter() {
     synchronized (lock) {
       boolean isHeld = isHeld();
-      if (isHeld && Users.isVirtual(Thread.currentThread())) {
+      if (isHeld && !isInCallback()) {
         users.add(Thread.currentThread());
-      } else if (isHeld && !isInCallback()) {
-        visitors.add(Thread.currentThread());
       }
       return isHeld;
     }
@@ -194,15 +187,12 @@ public final class Hold implements AutoCloseable {
       if (isClosed || takenIn != null) {
         return false;
       }
-      boolean hasUnknownUser = queue.charAt(0) == Protocol.LOCK && !isAwaited;
-      return hasUnknownUser ? listeners.isEmpty() : users.isAnyAliveBesides(exempt);
-    }
-  }
-
-  /** Like {@link #isInUse}, and also while a thread lives that may belong to a pool. */
-  boolean mayBeInUse(Thread exempt) {
-    synchronized (lock) {
-      return isInUse(exempt) || visitors.isAnyAliveBesides(exempt);
+      if (queue.charAt(0) == Protocol.ELECTION) {
+        users.forgetIdle(); // A lock stays, because its job may have passed it on.
+      } else if (!isAwaited) {
+        return listeners.isEmpty();
+      }
+      return users.isAnyAliveBesides(exempt);
     }
   }
 
@@ -309,23 +299,26 @@ public final class Hold implements AutoCloseable {
    * The threads of the application that may work under one hold. Guarded by the lock of the hold.
    */
   private static final class Users {
-    /** {@code Thread.isVirtual}; null before Java 21. */
-    private static final @Nullable Method IS_VIRTUAL =
-        Stream.of(Thread.class.getMethods())
-            .filter(method -> method.getName().equals("isVirtual"))
-            .findAny()
-            .orElse(null);
+    /** The methods that the {@code runWorker} of a pool calls between two jobs. */
+    private static final Set<String> BETWEEN_JOBS = Set.of("getTask", "beforeExecute", "awaitWork");
 
     /** Weak, because a term can outlast millions of threads. */
     private final Set<Thread> threads = Collections.newSetFromMap(new WeakHashMap<>());
 
-    /** A virtual thread ends with its job. Another one may belong to a pool. */
-    static boolean isVirtual(Thread thread) {
-      try {
-        return IS_VIRTUAL != null && (Boolean) IS_VIRTUAL.invoke(thread);
-      } catch (ReflectiveOperationException impossible) {
-        throw new IllegalStateException(impossible);
+    /** Removes the threads that have returned to their pools. Any other thread may still work. */
+    void forgetIdle() {
+      threads.removeIf(thread -> isBetweenJobs(thread.getStackTrace()));
+    }
+
+    private static boolean isBetweenJobs(StackTraceElement[] stack) {
+      for (int i = 1; i < stack.length; i++) {
+        if (stack[i].getClassName().equals("java.lang.Shutdown")) {
+          return true; // System.exit never returns.
+        } else if (stack[i].getMethodName().equals("runWorker")) {
+          return BETWEEN_JOBS.contains(stack[i - 1].getMethodName());
+        }
       }
+      return false;
     }
 
     void add(Thread thread) {

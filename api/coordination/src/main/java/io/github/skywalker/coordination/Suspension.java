@@ -81,7 +81,7 @@ final class Suspension {
     }
   }
 
-  /** For a close without a suspension, in which no caller tells whether its pools are idle. */
+  /** For a close without a suspension: no hold waits for the work under another one. */
   void handOverEachAfterItsWork(Thread closer) {
     claims.retainUsedBesides(closer);
     pollWork();

@@ -20,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -259,12 +261,13 @@ class ThreadsTest {
           Hold hold = take(a, name);
           taken.complete(hold);
           mayEnd.await();
-          if (name.endsWith("future")) {
-            hold.close(); // The others end with their thread.
+          if (name.startsWith("a lock")) {
+            hold.close();
           }
           return null;
         });
-    new Thread(job).start();
+    ExecutorService pool = Executors.newSingleThreadExecutor();
+    pool.execute(job);
     Hold hold = taken.get(30, SECONDS);
 
     CompletableFuture<Void> closed = a.closeAsync();
@@ -278,6 +281,7 @@ class ThreadsTest {
     job.get();
     closed.get(30, SECONDS);
     assertFalse(isListed(hold));
+    pool.shutdown();
   }
 
   private static Hold take(Coordination coordination, String name) throws Exception {

@@ -2,12 +2,16 @@ package io.github.skywalker.spring;
 
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.coordination.Candidacy;
+import io.github.skywalker.coordination.Hold;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.springframework.boot.Banner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -81,6 +85,14 @@ final class Applications {
             .run();
     started.add(application);
     return application;
+  }
+
+  /** Waits for a term on a thread that then ends, because a shutdown would wait for this one. */
+  static Hold awaitTerm(Candidacy candidacy) {
+    return CompletableFuture.supplyAsync(
+            () -> Await.seconds(30).until(candidacy::leadership, Optional::isPresent).orElseThrow(),
+            task -> new Thread(task).start())
+        .join();
   }
 
   static Status health(ApplicationContext application, String... path) {

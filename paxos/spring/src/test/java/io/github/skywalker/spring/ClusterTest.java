@@ -127,7 +127,7 @@ class ClusterTest {
     assertEquals(0, client.getBeanNamesForType(Node.class).length);
 
     Candidacy first = leaving.getBean(Coordination.class).campaign("reports");
-    Await.seconds(30).until(() -> first.leadership().isPresent());
+    Applications.awaitTerm(first);
     SlowJob job = leaving.getBean(SlowJob.class);
     long token = job.lock.get(60, SECONDS).token();
     Coordination successor = client.getBean(Coordination.class);
@@ -144,7 +144,7 @@ class ClusterTest {
 
     assertTrue(job.wasHeldUntilTheEnd.get(30, SECONDS));
     assertTrue(next.get(30, SECONDS).token() > token, "long before the end of the lease");
-    Await.seconds(30).until(() -> second.leadership().isPresent());
+    Applications.awaitTerm(second);
     closed.get(60, SECONDS);
     next.join().close();
     client.close();

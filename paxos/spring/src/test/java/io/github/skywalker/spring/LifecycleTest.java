@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,7 +89,7 @@ class LifecycleTest {
     Candidacy candidacy = coordination.campaign("reports");
     for (int round = 0; round < 2; round++) {
       context.start();
-      Await.seconds(30).until(() -> candidacy.leadership().isPresent());
+      Applications.awaitTerm(candidacy);
       coordination.lock("stock", MINUTE).close();
       context.stop();
       Await.seconds(30).until(() -> coordination.leader("reports").join().isEmpty());
@@ -159,7 +161,7 @@ class LifecycleTest {
                 "spring.task.execution.mode=force"),
             OwnExecutor.class);
     Candidacy candidacy = context.getBean(Coordination.class).campaign("reports");
-    Await.seconds(30).until(() -> candidacy.leadership().isPresent());
+    Applications.awaitTerm(candidacy);
     CompletableFuture<String> thread = new CompletableFuture<>();
     CompletableFuture<Void> end = new CompletableFuture<>();
     context
@@ -173,11 +175,30 @@ class LifecycleTest {
     assertEquals(!bean.equals("own"), isVirtual);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aJobKeepsItsTermOnAThreadThatSpringDoesNotKnow(boolean isOfPool) throws Exception {
+    ConfigurableApplicationContext context = applications.start(List.of(Applications.ALONE));
+    Candidacy candidacy = context.getBean(Coordination.class).campaign("reports");
+    Applications.awaitTerm(candidacy);
+    CompletableFuture<Boolean> leads = new CompletableFuture<>();
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    ExecutorService pool = Executors.newSingleThreadExecutor();
+    Executor executor = isOfPool ? pool : job -> new Thread(job).start();
+    executor.execute(() -> {
+      leads.complete(candidacy.leadership().isPresent());
+      end.join();
+    });
+    assertTrue(leads.get(30, SECONDS));
+    assertTermLastsUntil(() -> end.complete(null), candidacy, context);
+    pool.shutdown();
+  }
+
   private static void assertTermLastsUntil(
       Runnable endJob, Candidacy candidacy, ConfigurableApplicationContext context)
       throws Exception {
     CountDownLatch lost = new CountDownLatch(1);
-    candidacy.leadership().orElseThrow().onLoss(lost::countDown);
+    Applications.awaitTerm(candidacy).onLoss(lost::countDown);
     CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close);
     boolean isLostEarly = lost.await(2, SECONDS);
     endJob.run();
