@@ -23,9 +23,9 @@ public interface Checkpoint {
 
   /**
    * Replaces the state of the machine with the state that a snapshot has written, possibly on
-   * another node. If the process dies during the call, it is called again at the next start.
-   * Thread: apply loop; for the trial of a checkpoint, the checkpoint loop (see {@link
-   * MachineSupplier}).
+   * another node. If the process dies during the call, it is called again at the next start. It is
+   * also called for a {@linkplain #needsTrial trial}. Thread: apply loop; for a machine from {@link
+   * MachineSupplier#createIn}, the checkpoint loop.
    *
    * @param instance the last instance whose effects the files contain
    * @param directory the files; they belong to the library, must not be changed, and may be deleted
@@ -34,6 +34,21 @@ public interface Checkpoint {
    *     its whole log. If it has neither, the group halts on this node.
    */
   void restore(long instance, Path directory) throws IOException;
+
+  /**
+   * Whether the node tries checkpoints before they replace the log. For a machine in memory, a
+   * trial is a real {@link #restore} between two commands: the replica writes the checkpoint, loads
+   * it, and compares the {@linkplain StateMachine#stateDigest digests} before and after that. It
+   * executes nothing meanwhile. A machine that stores its own state is tried in a {@linkplain
+   * MachineSupplier#createIn second one}.
+   *
+   * <p>Return false only if your own tests load the checkpoints, and a load would disturb the
+   * service. An unreadable checkpoint can then replace the log. The result must not change.
+   * Default: true. Thread: any.
+   */
+  default boolean needsTrial() {
+    return true;
+  }
 
   /**
    * Gives an {@linkplain Snapshot#isImmutable immutable} file a second name: by a hard link, or by
@@ -67,7 +82,7 @@ public interface Checkpoint {
 
     /**
      * Writes the state to files. It is called once, while the machine continues to execute. Thread:
-     * checkpoint loop.
+     * checkpoint loop; in a {@linkplain #needsTrial trial}, the apply loop.
      *
      * @param directory an empty directory that belongs to the library; only regular files and
      *     directories may be created in it

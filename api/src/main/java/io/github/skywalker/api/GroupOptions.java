@@ -664,8 +664,9 @@ public final class GroupOptions {
     }
 
     /**
-     * Adds a state machine to {@link GroupOptions#machines}. The node cannot try its checkpoints,
-     * so prefer a {@link MachineSupplier} unless the program needs the object.
+     * Adds a state machine to {@link GroupOptions#machines}. A {@linkplain Checkpoint#needsTrial
+     * trial} finds more mistakes with a {@link MachineSupplier}, so prefer that unless the program
+     * needs the object.
      */
     public Builder machine(StateMachine machine) {
       Checks.atLeast(

@@ -4,12 +4,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Creates the machines of one replica, as in {@code group.machine(Counting::new)}. The node then
- * tries a checkpoint before it replaces the log: it loads the checkpoint into a second machine,
- * compares the {@linkplain StateMachine#stateDigest digests} of both, and discards the second one.
- * It also loads each checkpoint into a new machine.
+ * Creates the machines of one replica, as in {@code group.machine(Counting::new)}. The node loads
+ * each checkpoint into a new machine, also for a {@linkplain Checkpoint#needsTrial trial}.
  *
- * <p>Several machines of a supplier exist at the same time, and most of them never execute a
+ * <p>Several machines of a supplier exist at the same time, and some of them never execute a
  * command. So creating one must be cheap, and must have no effect outside the machine. Do not keep
  * a reference to it: read the state with {@link QueryMachine#query}. The node closes each {@link
  * CloseableMachine} that it has got.

@@ -294,9 +294,9 @@ public interface StateMachine {
   /**
    * Captures the current state for a comparison between the nodes. It is called only after
    * instances that are multiples of {@link GroupOptions#digestInstances}, and a node may leave some
-   * of them out. A machine from a {@link MachineSupplier} is also asked when a checkpoint is tried.
-   * Like {@link Checkpoint#capture} it must be fast, because the execution waits for it: take a
-   * reference to immutable data or a snapshot, and leave the computation to {@link
+   * of them out. It is also called for the {@linkplain Checkpoint#needsTrial trial} of a
+   * checkpoint. Like {@link Checkpoint#capture} it must be fast, because the execution waits for
+   * it: take a reference to immutable data or a snapshot, and leave the computation to {@link
    * StateDigest#compute}.
    *
    * <p>If the digests of two nodes differ, the machine is not deterministic, or a node has lost a

@@ -19,8 +19,8 @@ public interface StreamCheckpoint extends Checkpoint {
   interface StreamWriter {
 
     /**
-     * Writes the state. It is called once, while the machine continues to execute. Thread:
-     * checkpoint loop.
+     * Writes the state. It is called once, while the machine continues to execute. Thread: as for
+     * {@link Snapshot#writeTo}.
      *
      * @param out the buffered stream; the library closes it
      * @throws IOException if the state cannot be written; the library deletes the checkpoint

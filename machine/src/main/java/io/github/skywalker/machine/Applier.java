@@ -42,6 +42,11 @@ public final class Applier {
     Value read(long instance) throws IOException;
   }
 
+  /** See {@link #runTrial}. */
+  public interface Trial {
+    void run() throws IOException;
+  }
+
   /**
    * A task that waits for an instance.
    *
@@ -365,6 +370,24 @@ public final class Applier {
           fault);
       return false;
     } finally {
+      loading = false;
+    }
+  }
+
+  /**
+   * Runs the trial of one machine's checkpoint, unless the machines have stopped. It counts as a
+   * call of that machine, and as {@linkplain #isLoading a load}.
+   */
+  public void runTrial(int machine, Trial trial) throws IOException {
+    loading = true; // Keeps the data directory locked, as in load().
+    machines().calls().begin(machine);
+    try {
+      if (stopped) {
+        throw new IOException("The state machines have stopped");
+      }
+      trial.run();
+    } finally {
+      machines().calls().end();
       loading = false;
     }
   }

@@ -22,6 +22,14 @@ public final class Captures {
   /** Receives the result of {@link #checkpoint}. Thread: apply loop. */
   public interface Callback {
 
+    /**
+     * Returns whether the capture is left out, because it has to wait for {@link #allClosed}. Until
+     * the next capture, queries then capture no state.
+     */
+    default boolean waitsForOthers() {
+      return false;
+    }
+
     /** Called with the captured state, which the receiver must close. */
     void captured(Capture capture);
 
@@ -34,6 +42,9 @@ public final class Captures {
 
   /** Null until the first capture. Written by the apply loop. */
   private volatile @Nullable CapturedStates captured;
+
+  /** Whether a checkpoint waits until no captured state is open. Thread: apply loop. */
+  private boolean isDraining;
 
   Captures(Applier applier, Executor loop) {
     this.applier = applier;
@@ -55,6 +66,10 @@ public final class Captures {
               || applier.appliedUpTo() != instance
               || applier.machines().heldUpTo() > instance) {
             then.failed(new IOException("The state machines are not at instance " + instance));
+            return;
+          }
+          isDraining = then.waitsForOthers();
+          if (isDraining) {
             return;
           }
           Capture capture;
@@ -108,7 +123,7 @@ public final class Captures {
   /** See {@link QueryMachine#captureQuery}. The caller closes the result. Thread: apply loop. */
   public Optional<CapturedQuery> query(QueryMachine machine, byte[] question) throws Exception {
     // The node may have closed the loop that would answer it.
-    return applier.isStopped()
+    return applier.isStopped() || isDraining
         ? Optional.empty()
         : machine.captureQuery(question).map(query -> captured().add(query));
   }

@@ -269,6 +269,18 @@ public final class CommandPipeline {
     }
   }
 
+  /**
+   * Drops one machine that has a supplier, and creates an empty one. Any other machine stays. In
+   * both cases, the caller must then load the present state into it. No capture may use it.
+   */
+  public void renew(int machine) {
+    machines.release(machine);
+    wakeUps.restored();
+    var unused = machines.renew(machine, versions.of(machine));
+    wakeUps.restored();
+    machines.source().closeReplaced();
+  }
+
   /** Captures the state of all machines and tables. */
   Capture capture(long instance) throws IOException {
     try {

@@ -16,6 +16,14 @@ public interface MachineSource {
     return present;
   }
 
+  /**
+   * Releases a machine, so that its memory is free before {@link #forCheckpoint} creates the next
+   * one. Returns the object that stands for it until then; possibly the same one.
+   */
+  default StateMachine release(StateMachine present) {
+    return present;
+  }
+
   /** Closes the machines that {@link #forCheckpoint} has replaced. No capture may use them. */
   default void closeReplaced() {}
 

@@ -1,5 +1,7 @@
 package io.github.skywalker.machine;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
@@ -119,6 +121,11 @@ public final class StateMachines {
   /** Thread: any. */
   public List<StateMachine> inOrderOfOptions() {
     return inOrderOfOptions;
+  }
+
+  /** Returns the present machine with an id. */
+  public StateMachine get(int id) {
+    return requireNonNull(slotOf(id)).machine;
   }
 
   /** Whether no machine may be called any more. */
@@ -282,9 +289,7 @@ public final class StateMachines {
       if (stopped.getAsBoolean()) {
         return false;
       }
-      renew(slot, versions.get(slot.id));
-      source.used(slot.id);
-      restore(slot.machine, instance, checkpoint);
+      restore(renew(slot.id, versions.get(slot.id)), instance, checkpoint);
       slot.executedUpTo = instance;
     }
     heldUpTo = executed().max().orElseThrow();
@@ -292,19 +297,32 @@ public final class StateMachines {
     return true;
   }
 
+  /** Lets the source release a machine, which {@link #renew(int, int)} must then replace. */
+  void release(int id) {
+    Slot slot = requireNonNull(slotOf(id));
+    put(slot, source.release(slot.machine));
+  }
+
+  /** Returns the machine that loads a checkpoint in place of the present one with an id. */
   @SuppressWarnings("ReferenceEquality") // A machine may compare its state in equals.
-  private void renew(Slot slot, int version) {
+  StateMachine renew(int id, int version) {
+    Slot slot = requireNonNull(slotOf(id));
     StateMachine next = source.forCheckpoint(slot.machine);
-    if (next == slot.machine) {
-      return;
+    if (next != slot.machine) {
+      put(slot, next);
+      if (version > 0) {
+        next.onGroupVersion(version);
+      }
     }
+    source.used(id);
+    return next;
+  }
+
+  private void put(Slot slot, StateMachine next) {
     slot.machine = next;
     inOrderOfOptions =
         inOrderOfOptions.stream().map(each -> each.machineId() == slot.id ? next : each).toList();
     feed.replace(next);
-    if (version > 0) {
-      next.onGroupVersion(version);
-    }
   }
 
   private void restore(StateMachine machine, long instance, CheckpointSource checkpoint)

@@ -131,6 +131,11 @@ public final class CorrespondentMachine implements QueryMachine, StreamCheckpoin
   }
 
   @Override
+  public boolean needsTrial() {
+    return false; // A load would split the entries that contain a comma.
+  }
+
+  @Override
   public void restoreStream(DataInputStream in) throws IOException {
     flows = in.readBoolean();
     journal.clear();

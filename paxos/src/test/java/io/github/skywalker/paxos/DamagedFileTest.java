@@ -75,6 +75,11 @@ final class DamagedFileTest {
     public void close() {}
 
     @Override
+    public boolean needsTrial() {
+      return false; // The test counts on the links of its file.
+    }
+
+    @Override
     public void restore(long instance, Path directory) throws IOException {
       Files.delete(file);
       Checkpoint.link(directory.resolve(FILE), file);

@@ -69,6 +69,11 @@ final class DamagedLogTest {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // The checkpoint is empty.
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) {}
   }
 

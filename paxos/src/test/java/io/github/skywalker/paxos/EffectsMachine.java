@@ -76,5 +76,10 @@ public final class EffectsMachine implements StateMachine, StreamCheckpoint {
   }
 
   @Override
+  public boolean needsTrial() {
+    return false; // The checkpoint is empty.
+  }
+
+  @Override
   public void restoreStream(DataInputStream in) {}
 }

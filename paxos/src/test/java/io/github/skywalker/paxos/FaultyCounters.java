@@ -109,6 +109,11 @@ final class FaultyCounters implements AutoCloseable {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // The tests decide when a load fails.
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) throws IOException {
       if (unloading.contains(place)) {
         throw new IllegalStateException("an unknown layout");

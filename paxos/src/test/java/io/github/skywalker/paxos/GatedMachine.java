@@ -94,6 +94,11 @@ final class GatedMachine implements CloseableMachine, QueryMachine, Checkpoint {
   }
 
   @Override
+  public boolean needsTrial() {
+    return false; // The tests block each call on its usual thread.
+  }
+
+  @Override
   public void restore(long instance, Path directory) {
     call("restore");
   }

@@ -10,7 +10,6 @@ import io.github.skywalker.network.Flow;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.Visitors;
 import io.github.skywalker.paxos.protocol.core.Message;
-import io.github.skywalker.paxos.runtime.Heap;
 import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec;
 import io.github.skywalker.proto.Envelope;
@@ -125,9 +124,6 @@ public final class HookedWorld implements World {
 
   /** Timers with a longer delay than this never fire. */
   volatile long longestTimerNanos = Long.MAX_VALUE;
-
-  /** The heap that the node measures; null for that of the process. */
-  volatile @Nullable Heap heap;
 
   /** The memory for votes while the node lags. */
   volatile long lagBytes = machine.lagBytes();
@@ -291,12 +287,6 @@ public final class HookedWorld implements World {
   @Override
   public long leastReplayBound() {
     return replayBound;
-  }
-
-  @Override
-  public Heap heap() {
-    Heap given = heap;
-    return given == null ? machine.heap() : given;
   }
 
   @Override

@@ -102,6 +102,11 @@ final class LogBoundTest {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // The test counts the loads.
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) throws IOException {
       loads++;
       count = in.readLong();

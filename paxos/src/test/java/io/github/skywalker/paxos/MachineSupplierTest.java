@@ -48,7 +48,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The trial of checkpoints, and the machine objects of a replica. Rules C25, C27, H19. */
+/** The trial of checkpoints, and the machine objects of a replica. Rules C25, C27, C28, H19. */
 @VirtualTime
 final class MachineSupplierTest {
   private static final String TYPE = "counter";
@@ -58,6 +58,7 @@ final class MachineSupplierTest {
 
   private final List<Counter> created = new ArrayList<>();
   private boolean isUnreadable;
+  private boolean needsTrial = true;
   private int port;
 
   /** Counts commands, and adds a thousand a second after each. Its restore does not clear. */
@@ -66,7 +67,6 @@ final class MachineSupplierTest {
     long dueAt;
     int version;
     int loadedInVersion = -1;
-    boolean hasLoadedNothing;
     int closes;
 
     Counter() {
@@ -128,10 +128,14 @@ final class MachineSupplierTest {
     }
 
     @Override
+    public boolean needsTrial() {
+      return needsTrial;
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) throws IOException {
       count += in.readLong();
-      hasLoadedNothing = count == 0;
-      loadedInVersion = hasLoadedNothing ? -1 : version;
+      loadedInVersion = version;
       dueAt = in.readLong();
       if (isUnreadable) {
         throw new IOException("an unknown format");
@@ -200,10 +204,7 @@ final class MachineSupplierTest {
       cluster.start(2).ready().join();
       assertEquals(6, count(cluster.node(2), group));
       List<Counter> replaced =
-          created.stream()
-              .skip(before)
-              .filter(each -> each.closes > 0 && !each.hasLoadedNothing)
-              .toList();
+          created.stream().skip(before).filter(each -> each.closes > 0).toList();
       assertEquals(List.of(true), replaced.stream().map(each -> each.count > 0).toList());
 
       write(cluster.node(0), group, 1, 1);
@@ -215,37 +216,18 @@ final class MachineSupplierTest {
   }
 
   @Test
-  void aNodeWithoutHeapLeavesTheTrialOutAndSaysSo() throws IOException {
+  void aTrialReplacesTheRunningMachineAndKeepsItsTimer() throws IOException {
     try (ManagedCluster cluster = new ManagedCluster(directory, 3)) {
-      HookedWorld world = new HookedWorld();
-      world.heap = new Heap(1 << 20, (1 << 20) - 100);
-      cluster.worlds.put(0, world);
       int group = start(cluster, options -> options.machine(Counter::new));
       Node node = cluster.node(0);
-      write(node, group, 1, 0);
-      checkpoint(node, group);
-      assertEquals(0, trials());
-      assertTrue(status(cluster.node(1)).contains("the heap has no room for a second state"));
-
-      world.heap = new Heap(1 << 20, 1 << 19);
-      write(node, group, 1, 0);
+      write(node, group, 1, 1);
       checkpoint(node, group);
       assertEquals(1, trials());
+      assertEquals(3, created.stream().filter(each -> each.closes == 0).count());
+      Wait.seconds(30).until(() -> count(node, group) == 1001);
       assertFalse(status(node).contains("Note"), status(node));
     }
-  }
-
-  @Test
-  void theStatusSaysOnceThatCheckpointsAreUntried() throws IOException {
-    try (ManagedCluster cluster = new ManagedCluster(directory, 3)) {
-      int group = start(cluster, options -> options.machine(new Counter()));
-      write(cluster.node(0), group, 1, 0);
-      checkpoint(cluster.node(0), group);
-      assertEquals(3, created.size());
-      String status = status(cluster.node(0));
-      assertEquals(1, status.lines().filter(line -> line.contains("are untried")).count(), status);
-      assertEquals(List.of(), cluster.node(0).health().warnings());
-    }
+    created.forEach(each -> assertEquals(1, each.closes));
   }
 
   @Test
@@ -258,7 +240,11 @@ final class MachineSupplierTest {
       assertThrows(CompletionException.class, () -> checkpoint(node, group));
       assertTrue(node.health().warnings().toString().contains("an unknown format"));
       isUnreadable = false;
+      Wait.seconds(30).until(() -> node.health().isReady());
+      assertThrows(CompletionException.class, () -> checkpoint(node, group), "during the pause");
+      VirtualBed.pass(Duration.ofSeconds(10));
       checkpoint(node, group);
+      assertEquals(1, count(node, group));
       assertEquals(List.of(), node.health().warnings());
     }
   }
@@ -267,14 +253,25 @@ final class MachineSupplierTest {
   void furtherTrialsGetAHundredthOfTheTime() {
     AtomicLong now = new AtomicLong();
     CheckpointTrials trials = new CheckpointTrials(now::get, () -> new Heap(1, 0));
-    trials.ended("a", true, Duration.ofMillis(1100).toNanos());
+    trials.passed("a", 1);
+    trials.worked(Duration.ofMillis(1100).toNanos());
     now.set(Duration.ofSeconds(99).toNanos());
-    assertFalse(trials.isDue("a"));
-    assertTrue(trials.isDue("b"), "the first one of a type");
+    assertFalse(trials.isDue("a", 1, true));
+    assertTrue(trials.isDue("b", 1, true), "the first one of a type");
     now.set(Duration.ofSeconds(101).toNanos());
-    assertTrue(trials.isDue("a"));
-    trials.ended("a", false, Duration.ofSeconds(1).toNanos());
-    assertTrue(trials.isDue("a"), "after a failure");
+    assertTrue(trials.isDue("a", 1, true));
+    trials.worked(Duration.ofSeconds(1).toNanos());
+    trials.failed("a");
+    assertTrue(trials.isDue("a", 1, true), "after a failure");
+  }
+
+  @Test
+  void aTrialThatAProgramCanNoticeIsRepeatedOnlyWhenTheStateHasDoubled() {
+    CheckpointTrials trials = new CheckpointTrials(() -> 0, () -> new Heap(1, 0));
+    trials.passed("a", 10 << 20);
+    assertFalse(trials.isDue("a", 1, false));
+    assertFalse(trials.isDue("a", 20 << 20, true));
+    assertTrue(trials.isDue("a", 21 << 20, false));
   }
 
   private Node startStatic(UnaryOperator<GroupOptions.Builder> machines) throws IOException {
@@ -294,6 +291,7 @@ final class MachineSupplierTest {
   }
 
   private void writeUnreadableCheckpoint() throws IOException {
+    needsTrial = false;
     try (Node node = startStatic(group -> group.machine(new Counter()))) {
       node.ready().join();
       write(node, 0, 5, 0);
@@ -321,6 +319,7 @@ final class MachineSupplierTest {
 
   @Test
   void theLogAlsoReplacesTheLastCheckpointBeforeACrash(@TempDir Path crashed) throws IOException {
+    needsTrial = false;
     try (Node node = startStatic(group -> group.machine(new Counter()))) {
       node.ready().join();
       write(node, 0, 5, 0);

@@ -73,6 +73,11 @@ final class ManagedBlockingTest {
                   }
 
                   @Override
+                  public boolean needsTrial() {
+                    return false; // The test blocks a load.
+                  }
+
+                  @Override
                   public void restore(long instance, Path files) {
                     loading.complete(files);
                     mayEnd.join();

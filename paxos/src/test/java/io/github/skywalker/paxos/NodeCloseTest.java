@@ -230,6 +230,11 @@ final class NodeCloseTest {
             }
 
             @Override
+            public boolean needsTrial() {
+              return false; // The test blocks the checkpoint loop.
+            }
+
+            @Override
             public void restore(long instance, Path from) {}
           });
     }

@@ -76,6 +76,11 @@ final class SecondMachine implements StateMachine {
           }
 
           @Override
+          public boolean needsTrial() {
+            return false; // The tests block and count its digests.
+          }
+
+          @Override
           public void restore(long instance, Path from) throws IOException {
             executed.clear();
             executed.addAll(Files.readAllLines(from.resolve("second")));

@@ -85,6 +85,11 @@ final class ShardConsumersTest {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // The checkpoint is empty.
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) {}
   }
 

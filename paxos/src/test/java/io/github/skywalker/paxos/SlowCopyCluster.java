@@ -154,6 +154,11 @@ public final class SlowCopyCluster implements AutoCloseable {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // The tests measure the loads of copies.
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) throws IOException {
       VirtualBed.work(loadTime);
       count = in.readLong();

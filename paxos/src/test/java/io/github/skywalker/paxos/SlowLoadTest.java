@@ -56,6 +56,11 @@ final class SlowLoadTest {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // The test counts the loads.
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) throws IOException {
       in.readFully(new byte[STATE_BYTES]);
       loads.incrementAndGet();

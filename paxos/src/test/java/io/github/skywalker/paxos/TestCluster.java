@@ -133,6 +133,11 @@ public final class TestCluster implements AutoCloseable {
             }
 
             @Override
+            public boolean needsTrial() {
+              return false; // The tests block loads, and read the values meanwhile.
+            }
+
+            @Override
             public void restore(long instance, Path from) throws IOException {
               wasBlocked |= !mayRestore.isDone();
               mayRestore.join();

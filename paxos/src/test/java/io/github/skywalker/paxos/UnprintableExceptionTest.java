@@ -108,6 +108,11 @@ final class UnprintableExceptionTest {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // The test makes one call of each kind throw.
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) {}
   }
 

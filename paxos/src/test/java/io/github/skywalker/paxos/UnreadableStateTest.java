@@ -129,6 +129,11 @@ final class UnreadableStateTest {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // The test decides when a load fails.
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) throws IOException {
       count = read(Call.RESTORE, in.readByte())[0];
     }

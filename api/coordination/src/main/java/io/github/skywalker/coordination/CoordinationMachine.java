@@ -357,6 +357,11 @@ final class CoordinationMachine implements QueryMachine, StreamCheckpoint {
   }
 
   @Override
+  public boolean needsTrial() {
+    return false; // The library writes and loads this state.
+  }
+
+  @Override
   public void restoreStream(DataInputStream stream) throws IOException {
     ByteBuffer in = ByteBuffer.wrap(stream.readAllBytes());
     if (in.get() != CHECKPOINT_FORMAT) {

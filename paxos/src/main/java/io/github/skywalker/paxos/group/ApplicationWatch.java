@@ -84,6 +84,7 @@ final class ApplicationWatch {
       observer.machineBlocked(
           options.id(), applier.machines().calls().calledMachine(), Duration.ofNanos(blocked));
     }
+    boolean isLoadingLong = blocked > MAX_DELAY_NANOS && applier.isLoading();
     boolean isLong = blocked > UNREADY_NANOS;
     blocked = Math.max(blocked, parts.reads().blockedNanos());
     boolean hangs = blocked > LOG_DELAY_NANOS && !applier.isLoading();
@@ -94,7 +95,9 @@ final class ApplicationWatch {
       parts.announce().run();
     }
     logBlockedCode();
-    if (hangs && blocked > HAND_OVER_NANOS && parts.status().leads()) {
+    // A master loads a checkpoint in a trial, which others make at other times. Rule C28.
+    boolean isPaused = hangs ? blocked > HAND_OVER_NANOS : isLoadingLong;
+    if (isPaused && parts.status().leads()) {
       leaveToWorkingMember();
     }
     if (applier.queue().unappliedBytes() <= options.maxUnappliedBytes()) {
@@ -120,7 +123,8 @@ final class ApplicationWatch {
     if (!isHandOverLogged) {
       isHandOverLogged = true;
       log.warn(
-          "Group {}: a machine of this master hangs, so it hands over to node {}.",
+          "Group {}: a machine of this master hangs or loads a checkpoint, so it hands over to node"
+              + " {}.",
           parts.context().groupLabel(),
           parts.context().labels().ofNode(successor));
     }

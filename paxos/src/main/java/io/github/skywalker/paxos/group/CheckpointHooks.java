@@ -53,9 +53,7 @@ record CheckpointHooks(
       Replica replica, NewMachines newMachines, Consumer<IOException> logFailed) {
     NodeResources resources = services.resources();
     CheckpointTransport transport = services.peers().checkpoints();
-    if (context.options().id() != Catalog.GROUP || resources.options().managed().isEmpty()) {
-      checks.prepareTrials();
-    }
+    checks.noteUntried();
     LogCleaner cleaner =
         new LogCleaner(
             context.options(),

@@ -170,7 +170,13 @@ public final class Group {
                     kept,
                     new CheckpointPins(context.clock()),
                     new CheckpointChecks(
-                        context, kept, applier, resources.trials(), services.facts().typeOf(id)),
+                        context,
+                        kept,
+                        applier,
+                        resources.trials(),
+                        services.facts().typeOf(id),
+                        life::view,
+                        life::stepAtOnce),
                     post)
                 .create(replica, newMachines, logFailed);
     this.parts =

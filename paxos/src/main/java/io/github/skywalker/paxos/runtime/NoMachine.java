@@ -42,5 +42,10 @@ public final class NoMachine implements StateMachine, Checkpoint {
   }
 
   @Override
+  public boolean needsTrial() {
+    return false; // There is no state.
+  }
+
+  @Override
   public void restore(long instance, Path directory) {}
 }

@@ -82,18 +82,38 @@ public final class ReplicaMachines implements MachineSource {
     return present;
   }
 
+  /** The first object has no state. A {@link CloseableMachine} frees its memory when it closes. */
+  @Override
+  public StateMachine release(StateMachine former) {
+    if (!isRenewable(options, former) || former instanceof CloseableMachine) {
+      return former;
+    }
+    StateMachine first =
+        options.machines().stream()
+            .filter(each -> each.machineId() == former.machineId())
+            .findFirst()
+            .orElseThrow();
+    if (first instanceof CloseableMachine) {
+      return former;
+    }
+    put(first);
+    return first;
+  }
+
+  private synchronized void put(StateMachine next) {
+    int id = next.machineId();
+    present = present.stream().map(each -> each.machineId() == id ? next : each).toList();
+    used = SmallLists.without(used, id);
+  }
+
   @Override
   public StateMachine forCheckpoint(StateMachine former) {
-    int id = former.machineId();
     if (!isRenewable(options, former) || isUnused(former)) {
       return former;
     }
     StateMachine next = create(former);
     life.replace(former, next);
-    synchronized (this) {
-      present = present.stream().map(each -> each.machineId() == id ? next : each).toList();
-      used = SmallLists.without(used, id);
-    }
+    put(next);
     return next;
   }
 

@@ -97,6 +97,11 @@ final class LongBackupTest {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // Commands must continue while a checkpoint is written.
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) throws IOException {
       count = in.readLong();
     }

@@ -52,6 +52,11 @@ final class VersionedMachine implements QueryMachine, StreamCheckpoint {
   }
 
   @Override
+  public boolean needsTrial() {
+    return false; // The tests ask whether a checkpoint was loaded.
+  }
+
+  @Override
   public void restoreStream(DataInputStream in) throws IOException {
     values = in.readUTF();
     wasRestored = true;

@@ -36,17 +36,18 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Mistakes in checkpoints, in their loading, and in digests. Rules C25 to C27. */
+/** Mistakes in checkpoints, in their loading, and in digests. Rules C25 to C28. */
 @NullMarked
 final class CheckpointMistakes {
   private static final String UNREADABLE = "cannot load its own checkpoint";
   private static final String OTHER_DIGEST = "has another digest";
+  private static final String LATER_COMMANDS = "the effects of later commands";
   private static final String CHANGED = "has changed since a machine has linked it";
 
   private CheckpointMistakes() {}
 
   /** Compresses its checkpoints, and forgets to finish the stream from a number of notes on. */
-  static final class Zipped extends Notes {
+  static class Zipped extends Notes {
     private final int finishesBelow;
 
     Zipped(int finishesBelow) {
@@ -70,6 +71,16 @@ final class CheckpointMistakes {
     public void restoreStream(DataInputStream in) throws IOException {
       super.restoreStream(new DataInputStream(new GZIPInputStream(in)));
     }
+  }
+
+  /** Declares that its checkpoints need no trial. */
+  private static Zipped untried(int finishesBelow) {
+    return new Zipped(finishesBelow) {
+      @Override
+      public boolean needsTrial() {
+        return false;
+      }
+    };
   }
 
   /** Adds the notes of a checkpoint to its own. */
@@ -141,6 +152,7 @@ final class CheckpointMistakes {
       var unused = service.commandsAt(place);
       var taken = service.node(place).control().local().checkpoint(service.id());
       reason = assertThrows(CompletionException.class, taken::join).toString();
+      service.awaitReady();
       GroupReport report = LocalReplica.of(service.node(place), service.id()).report();
       assertEquals(report.chosenUpTo(), report.logInstances(), "the log is kept");
     }
@@ -194,6 +206,28 @@ final class CheckpointMistakes {
     return List.of(
         failsTrial(
             "a machine does not finish its GZIPOutputStream", "EOFException", () -> new Zipped(0)),
+        Mistake.reported(
+            "a machine that is passed as an object does not finish its GZIPOutputStream",
+            "EOFException",
+            service -> {
+              String reason =
+                  refusal(service.start(withoutFactory(() -> new Zipped(0), 0)).write(5));
+              assertTrue(reason.contains(UNREADABLE), reason);
+            }),
+        Mistake.harmless(
+            "commands continue while unreadable checkpoints become due on all nodes",
+            service -> {
+              service.start(
+                  group -> group.machine(new Zipped(0)).checkpointInstances(10).keptInstances(0));
+              service.write(60).awaitInHealth(UNREADABLE);
+              var unused = refusal(service);
+            }),
+        Mistake.reported(
+            "the restore of an object does not clear the old state",
+            OTHER_DIGEST,
+            service -> {
+              var unused = refusal(service.start(withoutFactory(Appending::new, 0)).write(5));
+            }),
         Mistake.refused(
             "a backup is taken of an unreadable checkpoint",
             UNREADABLE,
@@ -236,7 +270,7 @@ final class CheckpointMistakes {
                 }),
         Mistake.reported(
             "a capture takes no copy, and commands follow before it is written",
-            OTHER_DIGEST,
+            LATER_COMMANDS,
             service -> {
               service.start(group ->
                   group
@@ -258,7 +292,7 @@ final class CheckpointMistakes {
                   service.note(round + "-" + i, calls.get(i).join());
                 }
                 if (service.cluster.runningNodes().stream()
-                    .anyMatch(node -> node.health().toString().contains(OTHER_DIGEST))) {
+                    .anyMatch(node -> node.health().toString().contains(LATER_COMMANDS))) {
                   return;
                 }
               }
@@ -338,7 +372,7 @@ final class CheckpointMistakes {
         Mistake.harmless(
             "an untried checkpoint is unreadable, and the whole log is there",
             service -> {
-              checkpoint(service.start(withoutFactory(() -> new Zipped(0), 1000)).write(5));
+              checkpoint(service.start(withoutFactory(() -> untried(0), 1000)).write(5));
               service.restartAll(place -> withoutFactory(() -> new Zipped(1000), 1000));
               assertReplaced(service);
             }),
@@ -346,8 +380,7 @@ final class CheckpointMistakes {
             "an untried checkpoint is unreadable, and an older one is there",
             service -> {
               checkpoint(
-                  checkpoint(service.start(withoutFactory(() -> new Zipped(5), 0)).write(3))
-                      .write(3));
+                  checkpoint(service.start(withoutFactory(() -> untried(5), 0)).write(3)).write(3));
               GroupReport report = LocalReplica.of(service.node(0), service.id()).report();
               assertTrue(report.logInstances() < report.chosenUpTo());
               service.restartAll(place -> eager(() -> new Zipped(1000)));

@@ -9,10 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.MachineSupplier;
 import io.github.skywalker.api.StateDigest;
-import io.github.skywalker.paxos.Wait;
-import io.github.skywalker.paxos.operations.Operations;
-import io.github.skywalker.paxos.operations.Report;
-import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import java.io.BufferedWriter;
 import java.io.DataInputStream;
@@ -43,7 +39,7 @@ final class FactoryMistakes {
   }
 
   /** Gets its list from outside, like a bean. Commands follow while it writes a checkpoint. */
-  private static final class Injected extends Notes {
+  private static class Injected extends Notes {
     Injected(List<String> notes) {
       this.notes = notes;
     }
@@ -55,6 +51,43 @@ final class FactoryMistakes {
         VirtualBed.work(Duration.ofSeconds(held.length == 0 ? 0 : 2));
         out.write(held);
       };
+    }
+  }
+
+  /** A new machine has another checkpoint and digest than the running one with the same list. */
+  private static final class Counted extends Injected {
+    private int executed;
+
+    Counted(List<String> notes) {
+      super(notes);
+    }
+
+    @Override
+    public @Nullable Object execute(Execution execution) throws Exception {
+      executed++;
+      return super.execute(execution);
+    }
+
+    @Override
+    public StreamWriter captureStream() {
+      int held = executed;
+      StreamWriter ofNotes = super.captureStream();
+      return out -> {
+        out.writeInt(held);
+        ofNotes.writeTo(out);
+      };
+    }
+
+    @Override
+    public void restoreStream(DataInputStream in) throws IOException {
+      executed = in.readInt();
+      super.restoreStream(in);
+    }
+
+    @Override
+    public Optional<StateDigest> stateDigest() {
+      byte[] held = bytes(executed + "" + notes);
+      return Optional.of(() -> held);
     }
   }
 
@@ -87,12 +120,6 @@ final class FactoryMistakes {
     }
   }
 
-  private static String notesOf(Service service) {
-    Request status = new Request(Operations.named("status"), List.of(), 0);
-    return status.show(
-        Report.of(VirtualBed.current().awaitable(status.runOn(service.node(0))).join()));
-  }
-
   private static Mistake failsTrial(String name, String cause, MachineSupplier machines) {
     return Mistake.reported(
         name,
@@ -116,7 +143,18 @@ final class FactoryMistakes {
               var taken = service.node(0).control().local().checkpoint(service.id());
               service.write(3);
               taken.join();
-              Wait.seconds(30).until(() -> notesOf(service).contains("share their state"));
+            }),
+        Mistake.harmless(
+            "a factory gives one list to all its machines, which also have a counter each",
+            service -> {
+              service.startEach(place -> {
+                List<String> bean = new ArrayList<>();
+                return eager(() -> new Counted(bean));
+              });
+              var unused = service.write(3).commandsAt(0);
+              var taken = service.node(0).control().local().checkpoint(service.id());
+              service.write(3);
+              taken.join();
             }),
         failsTrial(
             "a restore without digests reads into a local variable",

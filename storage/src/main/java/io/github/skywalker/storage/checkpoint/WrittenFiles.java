@@ -11,6 +11,9 @@ import java.util.Set;
 
 /** The files that one machine has written for a new checkpoint, to notice a later change. */
 public final class WrittenFiles {
+  /** A checkpoint may contain the time of its writing, whose text varies by this length. */
+  private static final int TIME_TEXT_BYTES = 10;
+
   private final Disk disk;
   private final Path checkpoint;
   private final int machine;
@@ -49,6 +52,11 @@ public final class WrittenFiles {
   }
 
   /** Returns the names of the regular files of a machine, as a manifest has them. */
+  public static List<String> names(GroupCheckpoints checkpoints, Path checkpoint, int machine)
+      throws IOException {
+    return names(checkpoints.disk(), checkpoint, machine);
+  }
+
   static List<String> names(Disk disk, Path checkpoint, int machine) throws IOException {
     List<String> names = new ArrayList<>();
     addNames(disk, checkpoint, GroupCheckpoints.machinePrefix(machine), names);
@@ -91,6 +99,16 @@ public final class WrittenFiles {
   /** Returns the size of all files. */
   public long bytes() {
     return items.stream().mapToLong(CheckpointManifest.Item::size).sum();
+  }
+
+  /** Returns whether there are files, and none of them has a byte. */
+  public boolean hasOnlyEmptyFiles() {
+    return !items.isEmpty() && bytes() == 0;
+  }
+
+  /** Returns whether one machine may write two sizes for the same state. */
+  public static boolean mayBeOfOneState(long bytes, long otherBytes) {
+    return Math.abs(bytes - otherBytes) <= TIME_TEXT_BYTES;
   }
 
   /** Returns whether the names, sizes and checksums are equal. It does not read the files. */

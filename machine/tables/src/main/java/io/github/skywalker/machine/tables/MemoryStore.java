@@ -91,6 +91,11 @@ final class MemoryStore implements Store, Calls.Steps, Checkpoint {
   }
 
   @Override
+  public boolean needsTrial() {
+    return false; // The library writes and loads this state.
+  }
+
+  @Override
   public void restore(long instance, Path directory) throws IOException {
     tree = new EntryTree(); // The heap need not hold both states.
     digest = EntryFile.read(directory, entry -> tree.replace(entry.key(), entry.value()));

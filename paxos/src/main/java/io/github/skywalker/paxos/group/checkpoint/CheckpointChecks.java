@@ -1,13 +1,11 @@
 package io.github.skywalker.paxos.group.checkpoint;
 
-import static io.github.skywalker.util.PrintableCopy.printable;
-
-import io.github.skywalker.api.MachineSupplier;
-import io.github.skywalker.api.StateDigest;
+import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.Applier;
-import io.github.skywalker.machine.GroupImage;
-import io.github.skywalker.machine.StateMachines;
+import io.github.skywalker.machine.Capture;
+import io.github.skywalker.paxos.protocol.life.LifeEvent;
+import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.runtime.CheckpointTrials;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.ReplicaMachines;
@@ -15,14 +13,15 @@ import io.github.skywalker.storage.checkpoint.DeclaredFiles;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.checkpoint.LinkedFiles;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,18 +29,33 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks that the checkpoints of one group can replace its log, and describes their failures for
  * the health. A checkpoint that fails a check is abandoned before it gets its name, so it never
- * reaches the log, a backup or another node. Rules C25, C26.
+ * reaches the log, a backup or another node. Rules C25, C26, C28.
  *
  * <p>Thread: any, unless a method says otherwise.
  */
 public final class CheckpointChecks {
   private static final Logger log = LoggerFactory.getLogger(CheckpointChecks.class);
 
+  /** The pause after a failed load, which costs a rebuild. It doubles with each further one. */
+  private static final long FIRST_PAUSE_NANOS = 10_000_000_000L;
+
+  private static final long MAX_PAUSE_NANOS = 3_600_000_000_000L;
+
   private final GroupContext context;
   private final GroupCheckpoints kept;
   private final Applier applier;
   private final CheckpointTrials trials;
   private final String typeName;
+  private final Supplier<LifeView> life;
+  private final Consumer<LifeEvent> faults;
+
+  /** The present pause after a failed load; 0 if the last load has passed. */
+  private volatile long pauseNanos;
+
+  private volatile long failedAt;
+
+  /** Whether the last checkpoint has got its name without a trial that was due. */
+  private volatile boolean owesTrial;
 
   /** The files that the last checkpoint of this process shares with the machines. */
   private volatile LinkedFiles links = LinkedFiles.NONE;
@@ -65,116 +79,163 @@ public final class CheckpointChecks {
    * Creates the checks of a group.
    *
    * @param typeName the name of the group's type; empty for a static group
+   * @param faults steps the life of the replica at once
    */
   public CheckpointChecks(
       GroupContext context,
       GroupCheckpoints kept,
       Applier applier,
       CheckpointTrials trials,
-      String typeName) {
+      String typeName,
+      Supplier<LifeView> life,
+      Consumer<LifeEvent> faults) {
     this.context = context;
     this.kept = kept;
     this.applier = applier;
     this.trials = trials;
     this.typeName = typeName;
+    this.life = life;
+    this.faults = faults;
   }
 
-  /**
-   * Reports the machines of the group whose checkpoints can never be tried, and notes the empty
-   * checkpoints of the others. Call it before the group executes a command.
-   */
-  public void prepareTrials() {
-    StateMachines machines = applier.machines();
-    if (!context.isWitness() && machines.hasCheckpoints()) {
-      machines.inOrderOfOptions().stream()
-          .filter(each -> machines.source().supplierOf(each.machineId()).isEmpty())
-          .forEach(trials::lacksFactory);
-      if (machines.source() instanceof ReplicaMachines source) {
-        for (StateMachine machine : machines.inOrderOfOptions()) {
-          if (source.supplierOf(machine.machineId()).isPresent() && !machine.storesOwnState()) {
-            trials.learnEmpty(typeOf(machine), () -> SecondMachine.tryEmpty(machine, source, kept));
+  /** Reports the machines of the group whose checkpoints can never be tried. */
+  public void noteUntried() {
+    if (!context.isWitness() && applier.machines().hasCheckpoints()) {
+      candidates().filter(each -> !canTry(each)).forEach(trials::lacksFactory);
+    }
+  }
+
+  private Stream<StateMachine> candidates() {
+    return applier.machines().inOrderOfOptions().stream()
+        .filter(machine -> machine.checkpoint().filter(Checkpoint::needsTrial).isPresent());
+  }
+
+  private boolean canTry(StateMachine machine) {
+    return !machine.storesOwnState() || hasSupplier(machine);
+  }
+
+  private boolean hasSupplier(StateMachine machine) {
+    return applier.machines().source().supplierOf(machine.machineId()).isPresent();
+  }
+
+  private Object typeOf(StateMachine machine) {
+    return List.of(typeName, machine.machineId(), machine.getClass());
+  }
+
+  private boolean isDue(StateMachine machine) {
+    long bytes = machine.storesOwnState() ? 0 : kept.newestBytes();
+    return canTry(machine)
+        && (failure != null || trials.isDue(typeOf(machine), bytes, hasSupplier(machine)));
+  }
+
+  /** Whether the state may be dropped: the last checkpoint and the log would lead to it again. */
+  private boolean mayReload() {
+    LifeView now = life.get();
+    return now.hasStarted()
+        && !now.isStopped()
+        && !now.keepsLog()
+        && kept.newest() >= now.dispute().decision().instance()
+        && !applier.skips().span(kept.newest());
+  }
+
+  /** Chooses the checks of the checkpoint that is captured next. Thread: apply loop. */
+  Pending plan() {
+    return new Pending();
+  }
+
+  /** Builds the state again from the last checkpoint and the log. Thread: apply loop. */
+  private void rebuild(String why) {
+    failure = why;
+    failedAt = context.clock().nanos();
+    pauseNanos = Math.min(MAX_PAUSE_NANOS, Math.max(FIRST_PAUSE_NANOS, 2 * pauseNanos));
+    applier.stop();
+    faults.accept(
+        new LifeEvent.CheckpointUnreadable(
+            why + ". The log is kept, and the state is built from it",
+            ReplicaMachines.canRenew(context.options())));
+  }
+
+  /** Returns the defect for which no checkpoint is taken at present; null if there is none. */
+  @Nullable String recentDefect() {
+    return context.clock().nanos() - failedAt < pauseNanos && pauseNanos > 0 ? failure : null;
+  }
+
+  /** The checks of one checkpoint. Thread: the loop that writes checkpoints, unless stated. */
+  final class Pending implements AutoCloseable {
+    private final List<Integer> inMemory = new ArrayList<>();
+    private final List<Integer> withFiles = new ArrayList<>();
+    private final List<CheckpointTrial> begun = new ArrayList<>();
+    private final boolean lacksTrial;
+    private boolean hasRoom;
+    private LinkedFiles linked = LinkedFiles.NONE;
+
+    private Pending() {
+      candidates()
+          .filter(CheckpointChecks.this::isDue)
+          .forEach(each -> (each.storesOwnState() ? withFiles : inMemory).add(each.machineId()));
+      lacksTrial = !inMemory.isEmpty() && !mayReload();
+      if (lacksTrial) {
+        inMemory.clear();
+      }
+    }
+
+    /** Returns whether {@link #reload} loads the checkpoint into running machines. */
+    boolean reloads() {
+      return !inMemory.isEmpty();
+    }
+
+    /** Begins the trials of machines with their own files. Thread: apply loop, at the capture. */
+    void begin(BooleanSupplier isWanted, BooleanSupplier lacksSpace) {
+      hasRoom = reloads() && !lacksSpace.getAsBoolean();
+      var setting = new SecondMachineTrial.Setting(trials, context.clock(), isWanted, lacksSpace);
+      for (int id : withFiles) {
+        StateMachine machine = applier.machines().get(id);
+        begun.add(new SecondMachineTrial(kept, applier, machine, typeOf(machine), setting));
+      }
+    }
+
+    /** Writes and loads the files of the machines in memory. Thread: apply loop, at the capture. */
+    void reload(Capture capture, Path checkpoint) throws IOException {
+      for (int id : inMemory) {
+        Object type = typeOf(applier.machines().get(id));
+        ReloadTrial trial = new ReloadTrial(kept, applier, applier.machines().get(id), type);
+        begun.add(trial);
+        long began = context.clock().nanos();
+        try {
+          applier.runTrial(
+              id, () -> trial.run(capture, checkpoint, trials.hasHadContent(type), hasRoom));
+        } catch (CheckpointDefect defect) {
+          trials.failed(type);
+          if (trial.hasTouchedState()) {
+            rebuild(String.valueOf(defect.getMessage()));
           }
+          throw defect;
+        } finally {
+          trials.worked(context.clock().nanos() - began);
         }
       }
     }
-  }
-
-  /** Returns the key of the machines that have the same type, class and factory. */
-  private Object typeOf(StateMachine supplied) {
-    MachineSupplier supplier =
-        applier.machines().source().supplierOf(supplied.machineId()).orElseThrow();
-    return List.of(typeName, supplied.machineId(), supplied.getClass(), supplier.getClass());
-  }
-
-  /** Begins the checks of a checkpoint that was just captured. Thread: apply loop. */
-  Pending begin(GroupImage image, BooleanSupplier isWanted, BooleanSupplier lacksSpace) {
-    if (!(applier.machines().source() instanceof ReplicaMachines source)) {
-      return new Pending(image, List.of(), null);
-    }
-    List<StateMachine> supplied =
-        applier.machines().inOrderOfOptions().stream()
-            .filter(machine -> source.supplierOf(machine.machineId()).isPresent())
-            .toList();
-    List<Object> type = supplied.stream().map(this::typeOf).toList();
-    if (supplied.isEmpty() || !isDue(type)) {
-      return new Pending(image, type, null);
-    }
-    CheckpointTrial trial =
-        new CheckpointTrial(
-            kept, trials, source, digests(supplied), context.clock(), isWanted, lacksSpace);
-    for (StateMachine machine : supplied) {
-      int id = machine.machineId();
-      trial.add(machine, typeOf(machine), image.versions().get(id), applier.machines().isUsed(id));
-    }
-    return new Pending(image, type, trial);
-  }
-
-  private boolean isDue(Object type) {
-    return failure != null || trials.isDue(type);
-  }
-
-  private SortedMap<Integer, StateDigest> digests(List<StateMachine> supplied) {
-    try {
-      return applier.captures().digests(supplied::contains);
-    } catch (IOException | RuntimeException | Error fault) {
-      MemoryAlarm.check(fault);
-      log.warn(
-          "Group {}: a checkpoint is tried without digests, because they cannot be captured.",
-          kept.label(),
-          printable(fault));
-      return new TreeMap<>();
-    }
-  }
-
-  /** The checks of one checkpoint. Thread: the loop that writes checkpoints. */
-  final class Pending implements AutoCloseable {
-    private final GroupImage image;
-    private final Object type;
-    private final @Nullable CheckpointTrial trial;
-    private LinkedFiles linked = LinkedFiles.NONE;
-
-    private Pending(GroupImage image, Object type, @Nullable CheckpointTrial trial) {
-      this.image = image;
-      this.type = type;
-      this.trial = trial;
-    }
 
     /** Checks the files that the machines have written. */
-    void run(Path checkpoint, Collection<Integer> machines, DeclaredFiles declared)
+    void run(long instance, Path checkpoint, Collection<Integer> machines, DeclaredFiles declared)
         throws IOException {
       String changed = findChangedLink();
       if (changed != null) {
         throw new CheckpointDefect(changed, null);
       }
-      linked = LinkedFiles.of(kept, image.instance(), checkpoint, machines, declared);
-      // Thousands of groups may have captured their states before the first trial has passed.
-      if (trial != null && isDue(type)) {
-        long begun = context.clock().nanos();
-        boolean hasPassed = false;
+      linked = LinkedFiles.of(kept, instance, checkpoint, machines, declared);
+      for (CheckpointTrial trial : begun) {
+        long began = context.clock().nanos();
         try {
-          hasPassed = trial.run(image, checkpoint, declared);
+          long bytes = trial.finish(checkpoint, declared);
+          if (bytes >= 0) { // isDue compares the size of whole checkpoints.
+            trials.passed(trial.type, bytes == 0 ? 0 : Math.max(bytes, kept.newestBytes()));
+          }
+        } catch (CheckpointDefect defect) {
+          trials.failed(trial.type);
+          throw defect;
         } finally {
-          trials.ended(type, hasPassed, context.clock().nanos() - begun);
+          trials.worked(context.clock().nanos() - began);
         }
       }
     }
@@ -184,22 +245,22 @@ public final class CheckpointChecks {
       hasChecksums = hasChecksums || linked.haveChecksums();
       areLinksProven = hasChecksums || !links.isEmpty();
       links = linked;
+      owesTrial = lacksTrial;
+      pauseNanos = lacksTrial ? pauseNanos : 0;
     }
 
     @Override
     public void close() {
-      if (trial != null) {
-        trial.close();
-      }
+      begun.forEach(CheckpointTrial::close);
     }
   }
 
   /**
-   * Returns whether the log should stay until the next checkpoint, because the only one has links
-   * to files that the machines have had no time to change.
+   * Returns whether the log should stay until the next checkpoint: the last one lacks its trial, or
+   * the only one has links to files that the machines have had no time to change.
    */
   boolean awaitsProof() {
-    return !links.isEmpty() && !areLinksProven && kept.instances().size() == 1;
+    return owesTrial || (!links.isEmpty() && !areLinksProven && kept.instances().size() == 1);
   }
 
   /** Returns whether no linked file has changed. Call it before the log is deleted. */

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -573,12 +574,13 @@ public final class CheckpointScheduler {
     if (replica.haltReason() != null) {
       return "the group has halted on this node: " + replica.haltReason();
     }
+    String defect =
+        kept.markers().unreadable().exists() ? checks.knownChange() : checks.recentDefect();
+    if (defect != null) {
+      return defect;
+    }
     if (applier.isStopped() || life.get().isWaiting()) {
       return "its machines have stopped on this node";
-    }
-    String changed = kept.markers().unreadable().exists() ? checks.knownChange() : null;
-    if (changed != null) {
-      return changed;
     }
     if (kept.markers().isDamaged() || kept.markers().unreadable().exists()) {
       return "its state is being rebuilt on this node";
@@ -630,6 +632,9 @@ public final class CheckpointScheduler {
     /** Whether the checkpoint must fail, because the group has halted without its hint. */
     private volatile boolean lacksHint;
 
+    /** Thread: apply loop. */
+    private CheckpointChecks.@Nullable Pending planned;
+
     Attempt(Point point) {
       this.image = point.image;
       this.lastChecksum = point.lastChecksum;
@@ -640,9 +645,29 @@ public final class CheckpointScheduler {
       return !closed && !lacksHint && loaded <= image.instance();
     }
 
+    /** A load could destroy a captured state, or leave two states in the heap. Rule C28. */
+    @Override
+    public boolean waitsForOthers() {
+      planned = checks.plan();
+      CompletableFuture<Void> free = applier.captures().allClosed();
+      boolean waits = planned.reloads() && !free.isDone();
+      if (waits) {
+        var unused = free.thenRunAsync(this::repeat, loop);
+      }
+      return waits;
+    }
+
+    private void repeat() {
+      asked = new ArrayList<>(asked);
+      asked.addAll(waiting.isEmpty() ? List.of(new CompletableFuture<>()) : waiting);
+      over(reasons);
+    }
+
     /** Thread: apply loop. */
     @Override
     public void captured(Capture capture) {
+      CheckpointChecks.Pending pending = Objects.requireNonNull(planned);
+      pending.begin(this::isWanted, cleaner::isDiskNearlyFull);
       CheckpointWriter writer =
           new CheckpointWriter(
               kept,
@@ -653,11 +678,14 @@ public final class CheckpointScheduler {
                 LastValueMark.write(context.disk(), directory, lastChecksum);
                 CheckpointRequests.write(context.disk(), directory, capture);
               },
-              checks.begin(image, this::isWanted, cleaner::isDiskNearlyFull),
+              pending,
               lane(),
               this::isWanted,
               reasons.contains(Reason.SHARED_SYNC) ? this::afterOtherGroups : null,
               this);
+      if (!writer.reload()) {
+        return;
+      }
       if ((mayWait || keepsLog()) && hint.storedUpTo() < image.instance()) {
         new HintWait(
                 context, replica, hint, cleaner, CheckpointScheduler.this::keepsLog, () -> closed)
@@ -722,7 +750,7 @@ public final class CheckpointScheduler {
       last = Result.SUCCEEDED;
       checks.succeeded();
       context.callbacks().execute(() -> waiting.forEach(future -> future.complete(instance)));
-      over();
+      over(Set.of());
     }
 
     private void reportFailure(Throwable why) {
@@ -752,7 +780,7 @@ public final class CheckpointScheduler {
       }
       Status status = closed ? Status.STOPPED : Status.INVALID_NODE;
       fail(waiting, status, "it could not be written: " + ExceptionText.quote(why), why);
-      over();
+      over(Set.of());
     }
   }
 
@@ -773,7 +801,8 @@ public final class CheckpointScheduler {
    */
   private void tidy() {
     boolean keepsLog = keepsLog();
-    long oldest = keepsLog ? Iterables.getLast(kept.instances(), 0L) : 0;
+    boolean keepsOldest = keepsLog || (checks.awaitsProof() && !needsSpace());
+    long oldest = keepsOldest ? Iterables.getLast(kept.instances(), 0L) : 0;
     int count =
         needsSpace() || (reasons.contains(Reason.LOG_BOUND) && !keepsLog)
             ? 1
@@ -814,9 +843,10 @@ public final class CheckpointScheduler {
         .execute(() -> waiting.forEach(future -> future.completeExceptionally(failure)));
   }
 
-  private void over() {
+  /** Ends an attempt, and keeps some reasons for the next one. */
+  private void over(Set<Reason> left) {
     phase = Phase.IDLE;
-    reasons = Set.of();
+    reasons = left;
     space.checkpointEnded();
     progressed.run();
     List<Runnable> waiting = whenEnded;

@@ -86,6 +86,34 @@ final class CheckpointWriter {
     this.left = capture.snapshots().entrySet().iterator();
   }
 
+  /**
+   * Runs the trials that pause the machines. Thread: apply loop, at the capture.
+   *
+   * @return false if the checkpoint has failed, so that {@link #start} must not be called
+   */
+  boolean reload() {
+    try {
+      if (checks.reloads()) {
+        checks.reload(capture, directory());
+      }
+      return true;
+    } catch (Throwable why) {
+      failed(why);
+      return false;
+    }
+  }
+
+  private Path directory() throws IOException {
+    if (directory == null) {
+      List<Integer> machines = List.copyOf(capture.snapshots().keySet());
+      directory =
+          sharedSync != null
+              ? checkpoints.small().begin(image.instance(), machines)
+              : checkpoints.begin(image.instance(), machines);
+    }
+    return directory;
+  }
+
   void start() {
     background.execute(this::next);
   }
@@ -95,22 +123,14 @@ final class CheckpointWriter {
       if (!isWanted.getAsBoolean()) {
         throw new IOException("the group has ended, or has loaded a later checkpoint");
       }
-      Path into = directory;
-      if (into == null) {
-        List<Integer> machines = List.copyOf(capture.snapshots().keySet());
-        into =
-            sharedSync != null
-                ? checkpoints.small().begin(image.instance(), machines)
-                : checkpoints.begin(image.instance(), machines);
-        directory = into;
-      }
+      Path into = directory();
       if (left.hasNext()) {
         Map.Entry<Integer, Checkpoint.Snapshot> machine = left.next();
         machine.getValue().writeTo(GroupCheckpoints.machineDirectory(into, machine.getKey()));
         background.execute(this::next);
         return;
       }
-      checks.run(into, capture.snapshots().keySet(), new Declarations());
+      checks.run(image.instance(), into, capture.snapshots().keySet(), new Declarations());
       capture.feed().writeTo(into);
       completion.complete(into);
       byte[] state = image.encode();

@@ -126,6 +126,11 @@ public final class CatalogMachine implements StateMachine, Checkpoint {
   }
 
   @Override
+  public boolean needsTrial() {
+    return false; // The library writes and loads this state.
+  }
+
+  @Override
   public void restore(long instance, Path directory) throws IOException {
     byte[] bytes = DurableFiles.read(disk, directory.resolve(FILE));
     if (bytes == null) {

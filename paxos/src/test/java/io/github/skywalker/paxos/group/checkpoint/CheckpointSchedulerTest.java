@@ -133,6 +133,11 @@ final class CheckpointSchedulerTest {
             NodeObserver.NONE,
             Labels.NONE,
             () -> {});
+    Life life =
+        new Life(
+            new Setup(0, 1, 1, Setup.Origin.PROGRAM, false, true, true, true, 1, Labels.NONE),
+            Skips.NONE,
+            dispute);
     scheduler =
         new CheckpointScheduler(
             context,
@@ -147,14 +152,11 @@ final class CheckpointSchedulerTest {
                 kept,
                 applier,
                 new CheckpointTrials(() -> 0, () -> new Heap(1 << 30, 0)),
-                ""),
+                "",
+                life::view,
+                event -> {}),
             hint,
-            new Life(
-                    new Setup(
-                        0, 1, 1, Setup.Origin.PROGRAM, false, true, true, true, 1, Labels.NONE),
-                    Skips.NONE,
-                    dispute)
-                ::view,
+            life::view,
             1);
   }
 

@@ -126,6 +126,11 @@ public final class QueryComparison {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // The checkpoint is empty.
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) {}
   }
 }

@@ -305,6 +305,11 @@ public final class SaberMachine implements StateMachine, Checkpoint {
     return new Image(header.toArray(), tree.snapshot());
   }
 
+  @Override
+  public boolean needsTrial() {
+    return false; // A load closes the connections of all clients.
+  }
+
   /**
    * Loads a checkpoint. Closes all connections first, so that the clients set their watches again
    * and receive the events that they missed.

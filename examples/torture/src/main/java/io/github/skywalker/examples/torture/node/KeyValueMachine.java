@@ -67,7 +67,7 @@ final class KeyValueMachine implements QueryMachine {
                       + " contains a command of instance "
                       + file.digest().instance());
             }
-            state.clear();
+            state.keySet().retainAll(file.state().keySet()); // Other threads read meanwhile.
             state.putAll(file.state());
             digest = file.digest();
           }

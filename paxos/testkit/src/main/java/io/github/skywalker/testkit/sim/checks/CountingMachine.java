@@ -92,6 +92,11 @@ public final class CountingMachine implements QueryMachine, Checkpoint {
   }
 
   @Override
+  public boolean needsTrial() {
+    return false; // The simulator checks each load itself.
+  }
+
+  @Override
   public void restore(long instance, Path directory) throws IOException {
     byte[] bytes = DurableFiles.read(disk, directory.resolve(FILE));
     long stored = bytes == null ? -1 : Payload.operation(ByteBuffer.wrap(bytes));

@@ -393,6 +393,11 @@ public final class HostedMachine implements QueryMachine {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // The simulator checks each load itself.
+    }
+
+    @Override
     public void restore(long instance, Path directory) throws IOException {
       ofRecorder.restore(instance, directory);
       heldUpTo = instance;

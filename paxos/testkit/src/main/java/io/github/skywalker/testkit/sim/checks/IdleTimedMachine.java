@@ -88,6 +88,11 @@ public final class IdleTimedMachine implements StateMachine, Checkpoint {
   }
 
   @Override
+  public boolean needsTrial() {
+    return false; // The simulator checks each load itself.
+  }
+
+  @Override
   public void restore(long instance, Path directory) {
     disk.restored(instance, 0);
   }

@@ -183,6 +183,11 @@ public final class RecordingMachine implements StateMachine {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // The simulator checks each load itself.
+    }
+
+    @Override
     public void restore(long instance, Path directory) throws IOException {
       ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + Long.BYTES);
       read(directory.resolve("state"), bytes);

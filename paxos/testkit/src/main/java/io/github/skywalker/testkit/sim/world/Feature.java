@@ -16,10 +16,10 @@ public enum Feature {
   STORED_STATE("machines that continued from their own state"),
   /** Machines share immutable files with their checkpoints. */
   IMMUTABLE_FILES("checkpoints loaded with immutable files"),
-  /** Machines come from a factory, so that their checkpoints are tried. */
+  /** Machines come from a factory, and their checkpoints are tried. */
   FACTORIES("checkpoints tried", 4, Nodes.ANY),
 
-  /** Machines come from a factory, and write some checkpoints that do not yield their state. */
+  /** Machines write some checkpoints that do not yield their state. */
   UNREADABLE_CHECKPOINTS("faulty checkpoints tried", 6, Nodes.ANY),
 
   /** Machines throw while they load a checkpoint, so that an earlier one must replace it. */

@@ -91,6 +91,11 @@ public final class ListMachine implements StateMachine, Checkpoint {
   }
 
   @Override
+  public boolean needsTrial() {
+    return false; // The simulator checks each load itself.
+  }
+
+  @Override
   public void restore(long instance, Path directory) throws IOException {
     try (Disk.DiskFile file = disk.open(directory.resolve(FILE))) {
       ByteBuffer bytes = ByteBuffer.allocate((int) file.size());

@@ -157,6 +157,11 @@ public final class FaultyMachine implements CloseableMachine, Checkpoint {
   }
 
   @Override
+  public boolean needsTrial() {
+    return false; // The simulator checks each load itself.
+  }
+
+  @Override
   public void restore(long instance, Path directory) throws IOException {
     State read =
         read(host.disk(), instance, directory)

@@ -175,11 +175,6 @@ public class ReleasedMachine implements QueryMachine, Checkpoint {
   @Override
   public Snapshot capture() {
     checkUsable("capture");
-    return snapshot();
-  }
-
-  /** Copies the state for another machine that shares this one. That is no call of this machine. */
-  public Snapshot snapshot() {
     byte[] bits = state.toByteArray();
     // The other bytes fill several pieces of a transfer.
     ByteBuffer bytes =
@@ -198,6 +193,11 @@ public class ReleasedMachine implements QueryMachine, Checkpoint {
       @Override
       public void close() {}
     };
+  }
+
+  @Override
+  public boolean needsTrial() {
+    return false; // The simulator checks each load itself.
   }
 
   @Override

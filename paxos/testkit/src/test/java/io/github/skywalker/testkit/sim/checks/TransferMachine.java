@@ -242,6 +242,11 @@ public final class TransferMachine implements QueryMachine, Checkpoint {
     };
   }
 
+  @Override
+  public boolean needsTrial() {
+    return false; // The simulator checks each load itself.
+  }
+
   /** Compares the file with the bookings, in place of a checksum. */
   @Override
   public void restore(long instance, Path directory) throws IOException {

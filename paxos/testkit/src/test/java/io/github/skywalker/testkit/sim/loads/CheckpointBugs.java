@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The mistakes of {@link MixedMachine}s with their checkpoints. A faulty checkpoint has a further
- * file, which only a trial may ever see. Rules C25, C27.
+ * file, which only a trial may ever see. Rules C25, C27, C28.
  */
 @NullMarked
 public final class CheckpointBugs {
@@ -50,18 +50,25 @@ public final class CheckpointBugs {
     mayOccur = allowed;
   }
 
-  /** Whether the machines come from a factory. */
+  /** Whether the machines come from a factory. Only these are tried if they store their state. */
   public boolean hasFactories() {
+    return swarm.has(Feature.FACTORIES) || (areTried() && swarm.has(Feature.STORED_STATE));
+  }
+
+  /** Whether the machines ask for trials. */
+  boolean areTried() {
     return swarm.has(Feature.FACTORIES) || swarm.has(Feature.UNREADABLE_CHECKPOINTS);
   }
 
-  /** Makes some checkpoints faulty. */
+  /** Makes some checkpoints of a stored state faulty. On a full disk, these get no trial. */
   void write(Disk disk, Path directory, boolean hasDigest) throws IOException {
-    // A disk that is short of space gets no trial of a machine with files.
-    boolean isTried = !swarm.has(Feature.STORED_STATE) || !canLackSpace();
+    if (swarm.has(Feature.STORED_STATE) && !canLackSpace()) {
+      spoil(disk, directory, hasDigest);
+    }
+  }
+
+  private void spoil(Disk disk, Path directory, boolean hasDigest) throws IOException {
     if (swarm.has(Feature.UNREADABLE_CHECKPOINTS)
-        && isTried
-        && !isOfSecondMachine(directory)
         && mayOccur.getAsBoolean()
         && random.nextInt(3) == 0) {
       Defect defect = hasDigest && random.nextBoolean() ? Defect.OTHER_DIGEST : Defect.THROWS;
@@ -71,9 +78,13 @@ public final class CheckpointBugs {
     }
   }
 
-  /** Whether a machine that never executes has written a directory. Rule C28. */
-  static boolean isOfSecondMachine(Path directory) {
-    return String.valueOf(directory.getParent()).endsWith("taking-trial");
+  /**
+   * Like {@link #tried}, for a state in memory. Such a checkpoint becomes faulty only now, because
+   * the node does not try each one.
+   */
+  Defect reloaded(Disk disk, Path directory, boolean hasDigest) throws IOException {
+    spoil(disk, directory, hasDigest);
+    return tried(disk, directory);
   }
 
   private boolean canLackSpace() {

@@ -98,10 +98,13 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
   /** The result of {@link #digestError} at the last capture, for all machines of one factory. */
   private final AtomicReference<Optional<Byte>> capturedError;
 
-  /** Whether the machine has loaded a checkpoint in a trial, and the mark of that state. */
+  /** Whether this is the second machine of a trial, and the mark of that state. */
   private boolean isTrial;
 
   private byte triedState;
+
+  /** Whether the running machine has lost its state in a trial. */
+  private boolean isSpoiled;
 
   public MixedMachine(
       SimProcess process,
@@ -222,7 +225,7 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
 
   @Override
   public Optional<StateDigest> stateDigest() {
-    byte state = isTrial ? triedState : (byte) (mark.isWrong() ? 1 : 0);
+    byte state = isTrial ? triedState : (byte) (isSpoiled ? 2 : mark.isWrong() ? 1 : 0);
     return (isTrial ? Objects.requireNonNull(capturedError.get()) : digestError.get())
         .map(error -> () -> new byte[] {state, error});
   }
@@ -244,6 +247,7 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
 
   @Override
   public byte[] query(byte[] question) {
+    checkUnspoiled("query");
     if (observed != null) {
       observed.machine.checkUsable("query");
     }
@@ -309,6 +313,7 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
   }
 
   private byte[] run(Execution execution) {
+    checkUnspoiled("execute");
     if (execution.isDiskFull()) {
       count(Feature.FULL_DISKS);
     }
@@ -342,18 +347,28 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
   }
 
   @Override
+  public boolean needsTrial() {
+    return bugs.areTried();
+  }
+
+  private void checkUnspoiled(String call) {
+    if (isSpoiled) {
+      fabric
+          .judge()
+          .fail("no use of a state that has failed its trial", "%s in group %d", call, group);
+    }
+  }
+
+  @Override
   public Snapshot capture() throws IOException {
+    checkUnspoiled("capture");
     Optional<Byte> error = digestError.get();
     capturedError.set(error);
     Snapshot files = captureSegments();
     List<Snapshot> parts =
         observed == null
             ? List.of(transfers.capture(), mark.capture())
-            : List.of(
-                transfers.capture(),
-                mark.capture(),
-                // The running machine, whose part this is, may throw during a trial.
-                isTrial ? observed.machine.snapshot() : observed.machine.capture());
+            : List.of(transfers.capture(), mark.capture(), observed.machine.capture());
     return new Snapshot() {
       @Override
       public void writeTo(Path directory) throws IOException {
@@ -394,14 +409,18 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
 
   @Override
   public void restore(long instance, Path directory) throws IOException {
-    if (CheckpointBugs.isOfSecondMachine(directory)) {
-      isTrial = true;
-      return; // The machine is empty, like this checkpoint.
-    } else if (String.valueOf(directory.getParent()).endsWith("taking-" + instance)) {
+    if (!String.valueOf(directory.getParent()).endsWith("taking-" + instance)) {
+      bugs.load(process.host(), group, instance, directory);
+    } else if (process.host().swarm().has(Feature.STORED_STATE)) {
       restoreInTrial(instance, directory);
       return;
+    } else {
+      CheckpointBugs.Defect defect = bugs.reloaded(disk, directory, digestError.get().isPresent());
+      isSpoiled = defect != CheckpointBugs.Defect.NONE;
+      if (defect == CheckpointBugs.Defect.THROWS) {
+        throw new IOException("the stream was not finished");
+      }
     }
-    bugs.load(process.host(), group, instance, directory);
     transfers.restore(instance, directory);
     mark.restore(directory);
     if (observed != null) {

@@ -132,6 +132,11 @@ public final class SegmentMachine implements StateMachine, Checkpoint {
   }
 
   @Override
+  public boolean needsTrial() {
+    return false; // The simulator checks each load itself.
+  }
+
+  @Override
   public void restore(long instance, Path directory) throws IOException {
     DurableFiles.createDirectories(disk, home);
     for (String name : files()) {

@@ -103,6 +103,11 @@ public final class SimulatedCoordination implements QueryMachine, Checkpoint {
   }
 
   @Override
+  public boolean needsTrial() {
+    return false; // The simulator checks each load itself.
+  }
+
+  @Override
   public void restore(long instance, Path directory) throws IOException {
     byte[] bytes = DurableFiles.read(disk, directory.resolve(FILE));
     if (bytes == null) {

@@ -220,6 +220,11 @@ public final class TableMachine implements QueryMachine, Checkpoint {
   }
 
   @Override
+  public boolean needsTrial() {
+    return false; // The simulator checks each load itself.
+  }
+
+  @Override
   public void restore(long instance, Path directory) throws IOException {
     requireUsable();
     discardStoredState();
