@@ -17,6 +17,7 @@ public final class OpenMachines {
   private final Map<GroupOptions, ReplicaMachines> replicas = new LinkedHashMap<>();
 
   private final Labels labels;
+  private final SharedStates sharing = new SharedStates();
 
   /** Equal for all starts of a node with the same data directory. */
   private final Object node;
@@ -44,6 +45,7 @@ public final class OpenMachines {
                 options,
                 new MachineLife(options.id(), options.machines(), () -> forget(options), labels),
                 node,
+                sharing,
                 labels));
   }
 

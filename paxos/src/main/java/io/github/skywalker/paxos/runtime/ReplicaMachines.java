@@ -29,9 +29,15 @@ public final class ReplicaMachines implements MachineSource {
   /** Most groups have only this machine, and share the list. */
   private static final List<Integer> USUAL = List.of(StateMachine.FIRST_USER_MACHINE_ID);
 
+  private static final String SHARED_STATE =
+      " is new, but has the state of another machine. The machines of a factory must not share"
+          + " their state, for example in a static field or an injected map. Let each one create"
+          + " its own collections";
+
   private final GroupOptions options;
   private final MachineLife life;
   private final Object node;
+  private final SharedStates sharing;
   private final Labels labels;
 
   /** In the order of the options. Guarded by this object. */
@@ -42,10 +48,15 @@ public final class ReplicaMachines implements MachineSource {
 
   private volatile boolean isShared;
 
-  ReplicaMachines(GroupOptions options, MachineLife life, Object node, Labels labels) {
+  /** The ids of the machines that have had a state. Thread: apply loop. */
+  private List<Integer> checked = List.of();
+
+  ReplicaMachines(
+      GroupOptions options, MachineLife life, Object node, SharedStates sharing, Labels labels) {
     this.options = options;
     this.life = life;
     this.node = node;
+    this.sharing = sharing;
     this.labels = labels;
     this.present = options.machines();
   }
@@ -164,6 +175,11 @@ public final class ReplicaMachines implements MachineSource {
    * @param loads whether the machine with an id loads a checkpoint before it executes
    */
   public void begin(IntPredicate loads) throws IOException {
+    for (StateMachine machine : present()) {
+      if (sharesState(machine, false, !loads.test(machine.machineId()))) {
+        throw new IOException(nameOf(machine) + SHARED_STATE);
+      }
+    }
     for (StateMachine machine : options.machines()) {
       if (hasHistory(machine)
           && MachineHistory.of(machine)
@@ -171,6 +187,16 @@ public final class ReplicaMachines implements MachineSource {
         isShared = true;
       }
     }
+  }
+
+  private boolean sharesState(StateMachine machine, boolean isUse, boolean replays) {
+    return isRenewable(options, machine)
+        && sharing.isShared(
+            machine,
+            options.supplierOf(machine.machineId()).orElseThrow(),
+            options.id(),
+            isUse,
+            replays);
   }
 
   private MachineHistory.Place place() {
@@ -192,12 +218,24 @@ public final class ReplicaMachines implements MachineSource {
 
   @Override
   public void used(int machine) {
+    if (!checked.contains(machine)) { // Another group may have executed since the start.
+      for (StateMachine each : present()) {
+        if (each.machineId() == machine && sharesState(each, true, false)) {
+          throw new IllegalStateException(nameOf(each) + SHARED_STATE);
+        }
+      }
+      checked = with(checked, machine);
+    }
     synchronized (this) {
       if (options.supplierOf(machine).isPresent() && !used.contains(machine)) {
-        used = used.isEmpty() && USUAL.contains(machine) ? USUAL : SmallLists.with(used, machine);
+        used = with(used, machine);
       }
     }
     histories(id -> id == machine).forEach(each -> each.used(place()));
+  }
+
+  private static List<Integer> with(List<Integer> ids, int id) {
+    return ids.isEmpty() && USUAL.contains(id) ? USUAL : SmallLists.with(ids, id);
   }
 
   @Override

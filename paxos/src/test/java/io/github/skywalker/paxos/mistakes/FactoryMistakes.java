@@ -3,12 +3,17 @@ package io.github.skywalker.paxos.mistakes;
 import static io.github.skywalker.paxos.mistakes.CheckpointMistakes.checkpoint;
 import static io.github.skywalker.paxos.mistakes.CheckpointMistakes.eager;
 import static io.github.skywalker.paxos.mistakes.Notes.bytes;
+import static io.github.skywalker.paxos.mistakes.Notes.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.MachineSupplier;
 import io.github.skywalker.api.StateDigest;
+import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import java.io.BufferedWriter;
 import java.io.DataInputStream;
@@ -26,9 +31,11 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Mistakes that a trial finds by a comparison with a new machine. Rule C28. */
+/** Mistakes that a comparison with a new machine shows. Rules C28, H19. */
 @NullMarked
 final class FactoryMistakes {
+  private static final String SHARED = "has the state of another machine";
+
   private FactoryMistakes() {}
 
   private static class WithoutDigest extends Notes {
@@ -130,8 +137,67 @@ final class FactoryMistakes {
         });
   }
 
+  /** Starts nodes whose factories give one list to all their machines. */
+  private static Service startSharing(Service service, boolean hasDigest) throws IOException {
+    return service.startEach(place -> {
+      List<String> bean = new ArrayList<>();
+      return eager(() -> {
+        Notes machine = hasDigest ? new Notes() : new WithoutDigest();
+        machine.notes = bean;
+        return machine;
+      });
+    });
+  }
+
+  private static Mistake sharesWithLaterGroup(String name, boolean hasDigest) {
+    return Mistake.reported(
+        name,
+        SHARED,
+        service -> {
+          startSharing(service, hasDigest).write(5);
+          for (int place = 0; place < Service.NODES; place++) {
+            assertEquals(5, service.commandsAt(place).size());
+          }
+          var unused = service.node(0).group("second").create(Service.TYPE, Service.NODES);
+          service.awaitInHealth(SHARED);
+          assertThrows(
+              CompletionException.class, service.node(0).group("second").query(new byte[0])::join);
+          assertEquals(6, service.write(1).commandsAt(0).size());
+        });
+  }
+
   static List<Mistake> all() {
     return List.of(
+        sharesWithLaterGroup("sharing: a later group gets the same list", true),
+        sharesWithLaterGroup("sharing: a later group without digests gets the same list", false),
+        Mistake.reported(
+            "sharing: two groups get the same list while it is empty",
+            SHARED,
+            service -> {
+              GroupHandle second = startSharing(service, true).node(0).group("second");
+              second.create(Service.TYPE, Service.NODES).join();
+              service.write(3);
+              for (int place = 0; place < Service.NODES; place++) {
+                assertEquals(3, service.commandsAt(place).size());
+              }
+              assertNotEquals(Status.OK, second.propose(bytes("mixed")).join().status());
+              assertEquals(4, service.write(1).commandsAt(0).size());
+            }),
+        new Mistake(
+            "no mistake: sharing: each group has a first state of its own",
+            service -> {
+              service.start(group -> {
+                int id = group.id();
+                group.machine(() -> {
+                  Notes machine = new Notes();
+                  machine.notes.add("group" + id);
+                  return machine;
+                });
+              });
+              GroupHandle second = service.write(3).node(0).group("second");
+              second.create(Service.TYPE, Service.NODES).join();
+              assertEquals("2", text(second.propose(bytes("own")).join().outputBytes()));
+            }),
         Mistake.harmless(
             "a factory gives one list to all its machines",
             service -> {

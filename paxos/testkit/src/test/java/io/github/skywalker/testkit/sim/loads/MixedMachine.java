@@ -103,6 +103,11 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
 
   private byte triedState;
 
+  /**
+   * Whether a further machine has loaded nothing yet. The parts that it shares are not its state.
+   */
+  private boolean isEmpty;
+
   /** Whether the running machine has lost its state in a trial. */
   private boolean isSpoiled;
 
@@ -158,6 +163,7 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
     this.hasNoEffects = first.hasNoEffects;
     this.digestError = first.digestError;
     this.newSegments = first.newSegments;
+    this.isEmpty = true;
   }
 
   private void continueAfter(long instance) {
@@ -225,6 +231,9 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
 
   @Override
   public Optional<StateDigest> stateDigest() {
+    if (isEmpty) {
+      return Optional.empty();
+    }
     byte state = isTrial ? triedState : (byte) (isSpoiled ? 2 : mark.isWrong() ? 1 : 0);
     return (isTrial ? Objects.requireNonNull(capturedError.get()) : digestError.get())
         .map(error -> () -> new byte[] {state, error});
@@ -409,6 +418,7 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
 
   @Override
   public void restore(long instance, Path directory) throws IOException {
+    isEmpty = false;
     if (!String.valueOf(directory.getParent()).endsWith("taking-" + instance)) {
       bugs.load(process.host(), group, instance, directory);
     } else if (process.host().swarm().has(Feature.STORED_STATE)) {
