@@ -2,10 +2,7 @@ package io.github.skywalker.api;
 
 /** The replicas that one machine object may serve. See {@link StateMachine#machineScope}. */
 public enum MachineScope {
-  /**
-   * One replica. If the machine has checkpoints, a node refuses it for a second group. Otherwise
-   * the node warns in its health, and refuses it only after it has thrown.
-   */
+  /** One replica. A node refuses the object for a second group. */
   REPLICA,
 
   /** Any groups, because the machine separates its state by {@link Execution#group}. */

@@ -214,7 +214,6 @@ public final class Applier {
     } catch (MachineFailedException failed) {
       stopped = true;
       MachineFailure failure = failed.failure(entries, verdicts);
-      machines().source().failed(failure.machine());
       if (isDiscarding) {
         logEndedCall(failure.thrown());
       } else {

@@ -30,16 +30,8 @@ public interface MachineSource {
   /** Notes that a machine has executed a command or loaded a checkpoint. */
   default void used(int machine) {}
 
-  /** Notes that a machine has thrown, so that its state is unknown. */
-  default void failed(int machine) {}
-
   /** Returns the supplier of a machine, if it has one. */
   default Optional<MachineSupplier> supplierOf(int machine) {
     return Optional.empty();
-  }
-
-  /** Returns whether a machine that is not declared for that also serves another group. */
-  default boolean isShared() {
-    return false;
   }
 }

@@ -8,7 +8,6 @@ import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
-import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
@@ -36,8 +35,8 @@ final class MachinesWithoutCheckpointsTest {
     cluster.managedOptions =
         managed -> {
           int place = started.getAndIncrement();
-          StateMachine machine = execution -> execute(place, execution);
-          return managed.groupType("plain", options -> options.machine(machine));
+          return managed.groupType(
+              "plain", options -> options.machine(execution -> execute(place, execution)));
         };
     group = cluster.startFirst(3).catalog(0).createGroup("plain", "plain", 3).join();
   }

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedEvent;
-import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.VirtualClient;
 import io.github.skywalker.machine.Applier;
@@ -260,12 +260,13 @@ final class NodeBoundsTest {
   @Test
   void aStartWithSlowMachinesDoesNotHoldAValueOfEachGroup() throws IOException {
     Duration[] time = {Duration.ZERO};
-    StateMachine slow =
-        command -> {
-          VirtualBed.work(time[0]);
-          return null;
-        };
-    cluster.managedOptions = managed -> managed.groupType("large", group -> group.machine(slow));
+    GroupType slow =
+        group ->
+            group.machine(command -> {
+              VirtualBed.work(time[0]);
+              return null;
+            });
+    cluster.managedOptions = managed -> managed.groupType("large", slow);
     cluster.startFirst(3);
     List<Integer> groups = writeLargeValues(2);
     cluster.stop(0);

@@ -145,11 +145,6 @@ public final class ReadOnlyGroup implements GroupMembers {
     return checkpoints == null ? null : checkpoints.checks().warning();
   }
 
-  /** Whether a machine object that is not declared for that also serves another group. */
-  public boolean sharesMachine() {
-    return parts.applier().machines().source().isShared();
-  }
-
   public long appliedUpTo() {
     return parts.applier().appliedUpTo();
   }

@@ -1,7 +1,9 @@
 package io.github.skywalker.paxos.runtime;
 
+import com.google.common.collect.MapMaker;
 import io.github.skywalker.api.CloseableMachine;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.MachineScope;
 import io.github.skywalker.api.MachineSupplier;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.MachineSource;
@@ -9,7 +11,11 @@ import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.SmallLists;
 import java.io.IOException;
+import java.lang.reflect.Modifier;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
@@ -17,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the machine objects of one replica. A machine in memory that has a {@link
- * MachineSupplier} is replaced by a new one whenever its state begins anew. All others are checked
- * against their {@link MachineHistory}. Rule H19.
+ * MachineSupplier} is replaced by a new one whenever its state begins anew. Any other object serves
+ * one replica at a time, and executes no log on top of an earlier state. Rule H19.
  *
  * <p>The options keep the first object of a supplier for as long as the replica is open. So that
  * object gets no state, unless it can release the state when it is closed.
@@ -34,6 +40,22 @@ public final class ReplicaMachines implements MachineSource {
           + " their state, for example in a static field or an injected map. Let each one create"
           + " its own collections";
 
+  /**
+   * A replica, across the restarts of its node.
+   *
+   * @param node equal for all starts of a node with the same data directory
+   */
+  private record Place(Object node, int group) {}
+
+  private record Use(Place place, boolean isOpen, boolean hasState) {}
+
+  /**
+   * The last uses of the program's objects on all nodes of this JVM, by the identity of the object
+   * and {@link #keyOf}. Guarded by itself.
+   */
+  private static final Map<StateMachine, Map<Object, Use>> USES =
+      new MapMaker().weakKeys().makeMap();
+
   private final GroupOptions options;
   private final MachineLife life;
   private final Object node;
@@ -45,8 +67,6 @@ public final class ReplicaMachines implements MachineSource {
 
   /** The ids of the present machines that have a state. Guarded by this object. */
   private List<Integer> used = List.of();
-
-  private volatile boolean isShared;
 
   /** The ids of the machines that have had a state. Thread: apply loop. */
   private List<Integer> checked = List.of();
@@ -70,9 +90,12 @@ public final class ReplicaMachines implements MachineSource {
     return options.machines().stream().allMatch(each -> isRenewable(options, each));
   }
 
-  /** Returns whether a new object of a machine's class could differ from a used one. */
+  /** Returns false if a machine declares that it has no state, or has no field at all. */
   public static boolean canHaveState(StateMachine machine) {
-    return MachineHistory.canHaveState(machine);
+    return machine.machineScope() != MachineScope.STATELESS
+        && Stream.<Class<?>>iterate(machine.getClass(), Objects::nonNull, Class::getSuperclass)
+            .flatMap(type -> Stream.of(type.getDeclaredFields()))
+            .anyMatch(field -> !Modifier.isStatic(field.getModifiers()));
   }
 
   private static boolean isRenewable(GroupOptions options, StateMachine machine) {
@@ -156,7 +179,7 @@ public final class ReplicaMachines implements MachineSource {
     if (next == null || next.machineId() != former.machineId()) {
       throw new IllegalStateException(
           nameOf(former) + " has a factory that returns null or another machineId");
-    } else if ((next == former || isFirst(next)) && MachineHistory.canHaveState(next)) {
+    } else if ((next == former || isFirst(next)) && canHaveState(next)) {
       throw new IllegalStateException(
           nameOf(former)
               + " has a factory that returns the same object again. Create a new one in each call");
@@ -180,13 +203,32 @@ public final class ReplicaMachines implements MachineSource {
         throw new IOException(nameOf(machine) + SHARED_STATE);
       }
     }
-    for (StateMachine machine : options.machines()) {
-      if (hasHistory(machine)
-          && MachineHistory.of(machine)
-              .begin(machine, place(), loads.test(machine.machineId()), () -> nameOf(machine))) {
-        isShared = true;
+    for (StateMachine machine : objects().toList()) {
+      synchronized (USES) {
+        Use last = lastUse(machine);
+        String problem = last == null ? null : whyNot(machine, last, loads);
+        if (problem != null) {
+          throw new IOException(
+              nameOf(machine)
+                  + problem
+                  + ". Pass a factory, as in group.machine(Counting::new), or declare the sharing"
+                  + " with StateMachine.machineScope");
+        }
+        note(machine, true, last != null && last.hasState());
       }
     }
+  }
+
+  private @Nullable String whyNot(StateMachine machine, Use last, IntPredicate loads) {
+    boolean fits =
+        !last.hasState()
+            || (machine.storesOwnState()
+                ? last.place().group() == options.id()
+                : loads.test(machine.machineId()));
+    if (!last.place().equals(place())) {
+      return fits && !last.isOpen() ? null : " was given to another replica before";
+    }
+    return fits ? null : " has executed this log before, and would execute it twice";
   }
 
   private boolean sharesState(StateMachine machine, boolean isUse, boolean replays) {
@@ -199,21 +241,39 @@ public final class ReplicaMachines implements MachineSource {
             replays);
   }
 
-  private MachineHistory.Place place() {
-    return new MachineHistory.Place(node, options.id());
-  }
-
-  /** A {@link CloseableMachine} is refused for any second replica. */
-  private boolean hasHistory(StateMachine machine) {
-    return !(machine instanceof CloseableMachine)
-        && !isRenewable(options, machine)
-        && MachineHistory.canHaveState(machine);
-  }
-
-  private Stream<MachineHistory> histories(IntPredicate ids) {
+  /** Returns the objects whose uses count. A {@link CloseableMachine} has only one anyway. */
+  private Stream<StateMachine> objects() {
     return options.machines().stream()
-        .filter(each -> ids.test(each.machineId()) && hasHistory(each))
-        .map(MachineHistory::of);
+        .filter(each -> !(each instanceof CloseableMachine) && !isRenewable(options, each))
+        .filter(ReplicaMachines::canHaveState);
+  }
+
+  private Place place() {
+    return new Place(node, options.id());
+  }
+
+  /** Only a machine that separates its state by group has several uses. */
+  private Object keyOf(StateMachine machine) {
+    return machine.machineScope() == MachineScope.REPLICA ? MachineScope.REPLICA : place();
+  }
+
+  private @Nullable Use lastUse(StateMachine machine) {
+    return USES.getOrDefault(machine, Map.of()).get(keyOf(machine));
+  }
+
+  private void note(StateMachine machine, boolean isOpen, boolean hasState) {
+    USES.computeIfAbsent(machine, first -> new HashMap<>(2))
+        .put(keyOf(machine), new Use(place(), isOpen, hasState));
+  }
+
+  /** Notes a state or the end of the use, if this replica has begun that use. */
+  private void change(StateMachine machine, boolean isOpen) {
+    synchronized (USES) {
+      Use last = lastUse(machine);
+      if (last != null && last.place().equals(place()) && last.isOpen()) {
+        note(machine, isOpen, isOpen || last.hasState());
+      }
+    }
   }
 
   @Override
@@ -231,21 +291,16 @@ public final class ReplicaMachines implements MachineSource {
         used = with(used, machine);
       }
     }
-    histories(id -> id == machine).forEach(each -> each.used(place()));
+    objects().filter(each -> each.machineId() == machine).forEach(each -> change(each, true));
   }
 
   private static List<Integer> with(List<Integer> ids, int id) {
     return ids.isEmpty() && USUAL.contains(id) ? USUAL : SmallLists.with(ids, id);
   }
 
-  @Override
-  public void failed(int machine) {
-    histories(id -> id == machine).forEach(MachineHistory::failed);
-  }
-
   /** Notes that the replica uses its machines no more. */
   void end() {
-    histories(id -> true).forEach(each -> each.end(place()));
+    objects().forEach(each -> change(each, false));
   }
 
   @Override
@@ -256,10 +311,5 @@ public final class ReplicaMachines implements MachineSource {
   @Override
   public Optional<MachineSupplier> supplierOf(int machine) {
     return options.supplierOf(machine);
-  }
-
-  @Override
-  public boolean isShared() {
-    return isShared;
   }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupType;
+import io.github.skywalker.api.MachineScope;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
@@ -62,6 +63,11 @@ final class SharingMistakes {
     }
 
     @Override
+    public MachineScope machineScope() {
+      return MachineScope.STATELESS;
+    }
+
+    @Override
     public int machineId() {
       return 1002;
     }
@@ -85,7 +91,8 @@ final class SharingMistakes {
   static List<Mistake> all() {
     return List.of(
         new Mistake(
-            "no mistake: a machine with only constant fields is used for all groups and restarts",
+            "no mistake: a machine that is declared as stateless is used for all groups and"
+                + " restarts",
             service -> {
               StateMachine bean = new Configured(2);
               GroupType release = group -> group.machine(Notes::new).machine(bean);
@@ -125,7 +132,7 @@ final class SharingMistakes {
             }),
         Mistake.reported(
             "a machine without checkpoints is used for a second group",
-            "also serves another replica",
+            ANOTHER,
             service ->
                 createSecondGroup(service.startEach(beans(WithoutCheckpoints::new)).write(3))),
         Mistake.stops(
@@ -136,9 +143,9 @@ final class SharingMistakes {
               var unused = service.startEach(releases).write(3).commandsAt(1);
               service.restart(1, releases.apply(1));
             }),
-        Mistake.reported(
+        Mistake.stops(
             "a machine that keeps its state in another object is used again after a restart",
-            "has executed this log before",
+            TWICE,
             service -> {
               IntFunction<GroupType> releases =
                   beans(() -> {
@@ -148,7 +155,6 @@ final class SharingMistakes {
               service.startEach(releases).write(3);
               VirtualBed.pass(Duration.ofSeconds(5));
               service.restart(1, releases.apply(1));
-              service.awaitReady();
             }),
         Mistake.stops(
             "a factory returns the same machine each time",

@@ -53,12 +53,6 @@ public final class ReplicaCheck {
           + " behind it. Ask for less, or raise that timeout. If the query never ends, restart the"
           + " node";
 
-  private static final String SHARED_MACHINE =
-      "its machine object also serves another replica, or has executed this log before, so its"
-          + " state may be wrong. Pass a"
-          + " factory, as in group.machine(Counting::new), or declare the sharing with"
-          + " StateMachine.machineScope";
-
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final int self;
@@ -109,7 +103,6 @@ public final class ReplicaCheck {
     found.add(lastFullMember(group));
     found.add(group.hasOverdueQuery() ? OVERDUE_QUERY : null);
     found.add(group.checkpointWarning());
-    found.add(group.sharesMachine() ? SHARED_MACHINE : null);
     for (Links.Link link : links.get().cut()) {
       if (joins(group, link.low(), link.high()) || joins(group, link.high(), link.low())) {
         found.add(
