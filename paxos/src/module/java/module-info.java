@@ -24,8 +24,6 @@ module io.github.skywalker.paxos {
       io.github.skywalker.testkit;
   exports io.github.skywalker.paxos.protocol.core to
       io.github.skywalker.testkit;
-  exports io.github.skywalker.paxos.runtime to
-      io.github.skywalker.testkit;
   exports io.github.skywalker.paxos.runtime.codec to
       io.github.skywalker.testkit;
   exports io.github.skywalker.paxos.simulation to

@@ -19,5 +19,6 @@ module io.github.skywalker.storage {
   exports io.github.skywalker.storage.index to
       io.github.skywalker.paxos;
   exports io.github.skywalker.storage.node to
-      io.github.skywalker.paxos;
+      io.github.skywalker.paxos,
+      io.github.skywalker.testkit;
 }

@@ -203,6 +203,7 @@ final class LogBoundTest {
     logBound = Long.MAX_VALUE / 2;
     startCluster();
     write(3 * ROUNDS_FOR_BOUND);
+    TestCluster.await(() -> executed == 3L * rounds * GROUPS);
     cluster.stop(0);
     long files = logBytes(0);
     executed = 0;

@@ -2,10 +2,10 @@ package io.github.skywalker.machine.feed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.skywalker.util.Checksum;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 /**
  * The targets whose messages have used up their part of the {@link BacklogBudget} of a node. Rule
@@ -34,9 +34,7 @@ public record FullTargets(boolean isAll, List<Integer> checksums) {
   }
 
   private static int checksumOf(String name) {
-    CRC32C crc = new CRC32C();
-    crc.update(name.getBytes(UTF_8));
-    return (int) crc.getValue();
+    return Checksum.of(name.getBytes(UTF_8));
   }
 
   public boolean isEmpty() {

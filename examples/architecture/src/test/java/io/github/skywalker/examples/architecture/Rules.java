@@ -421,6 +421,7 @@ final class Rules {
           outermost.equals(ROOT + "util.Invariant")
               || outermost.equals(ROOT + "util.NotInlined")
               || ((outermost.startsWith(ROOT + "util.Byte")
+                      || outermost.equals(ROOT + "util.Checksum")
                       || outermost.equals(ROOT + "util.IntMap")
                       || outermost.equals(ROOT + "util.NodeIds")
                       || outermost.equals(ROOT + "util.SmallLists")

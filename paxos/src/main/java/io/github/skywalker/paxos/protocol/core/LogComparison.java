@@ -40,6 +40,8 @@ final class LogComparison {
   /** The peer that was asked for {@link #instance}; 0 if none was asked yet. */
   private int asked;
 
+  private long askedAt;
+
   /** The number of requests for {@link #instance}. */
   private int requests;
 
@@ -130,9 +132,13 @@ final class LogComparison {
       return false;
     }
     compared(peer);
-    asked = peer;
-    retry = RetryTimer.started(retryNanos, out, () -> IntStream.of(asked), now);
-    request();
+    // One announcement can be the reason for a comparison, and for the request of later values.
+    if (asked != peer || askedAt != now) {
+      asked = peer;
+      askedAt = now;
+      retry = RetryTimer.started(retryNanos, out, () -> IntStream.of(asked), now);
+      request();
+    }
     return true;
   }
 

@@ -111,7 +111,6 @@ public final class Server implements AutoCloseable {
       Path directory = options.data().resolve("journey");
       DataLock lock = DataLock.take(directory);
       closer.register(lock::close);
-      DataPaths.createPrivate(directory);
       DatabaseDirectory files = new DatabaseDirectory(directory, options.groups());
       if (DataPaths.isManaged(options.nodeDirectory())) {
         throw new IOException(
@@ -124,6 +123,7 @@ public final class Server implements AutoCloseable {
       List<Database> databases = openAll(files, options.groups(), closer);
       LateGuard guard = new LateGuard();
       Node node = starter.start(nodeOptions(options, databases).backupGuard(guard).build());
+      DataPaths.createPrivate(directory); // A refused start changes nothing.
       Services services = Services.start(node, files, databases, clientOptions, options);
       guard.services.complete(services);
       return new Server(closer, node, openPort(closer, node, services, options, clientOptions));
@@ -158,7 +158,6 @@ public final class Server implements AutoCloseable {
       Path directory = options.data().resolve("journey");
       DataLock lock = DataLock.take(directory);
       closer.register(lock::close);
-      DataPaths.createPrivate(directory);
       Optional<ClusterName> former = options.staticName();
       StaticOrigin origin =
           StaticOrigin.read(options.nodeDirectory(), former.map(ClusterName::groups).orElse(0));
@@ -209,6 +208,7 @@ public final class Server implements AutoCloseable {
       }
       LateGuard guard = new LateGuard();
       Node node = starter.start(builder.backupGuard(guard).build());
+      DataPaths.createPrivate(directory); // A refused start changes nothing.
       started.complete(node);
       GroupDirectory cluster = new GroupDirectory(node, replicas, join, options.groups(), origin);
       Services services = Services.start(cluster, files, clientOptions, options);

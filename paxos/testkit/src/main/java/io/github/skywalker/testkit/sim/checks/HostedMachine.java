@@ -195,6 +195,13 @@ public final class HostedMachine implements QueryMachine {
     make(new MachineCall(group, instance, time, true, List.of(), groupVersion), effects);
   }
 
+  /** The call makes all steps of the user's machine, so none remains. */
+  @Override
+  public boolean wakeUpStep(Instant time, Effects effects, int format) throws Exception {
+    wakeUp(time, effects);
+    return false;
+  }
+
   @Override
   public void afterWakeUp(long instance) throws Exception {
     try {
