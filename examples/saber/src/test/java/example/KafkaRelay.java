@@ -65,7 +65,7 @@ public final class KafkaRelay implements FeedListener {
     record.headers().add("position", event.position().toString().getBytes(UTF_8));
     CompletableFuture<Void> stored = new CompletableFuture<>();
     confirmed.merge(event.group(), stored, CompletableFuture::allOf);
-    var unused =
+    var _ =
         kafka.send(
             record,
             (place, failure) -> {
@@ -82,7 +82,7 @@ public final class KafkaRelay implements FeedListener {
   public void onProgress(String group, FeedPosition position) {
     CompletableFuture<Void> records = confirmed.get(group);
     if (records != null) {
-      var unused =
+      var _ =
           records
               .thenCompose(stored -> feeds.group(group).commit(topic, position))
               .exceptionally(failure -> { // The next commit covers this one.

@@ -65,7 +65,7 @@ final class NewService {
         }
       }
       Files.write(directory.resolve("answers"), answers);
-      var unused = ClusterBackup.of(nodes.get(0)).writeTo(directory.resolve("backup"));
+      var _ = ClusterBackup.of(nodes.get(0)).writeTo(directory.resolve("backup"));
     } finally {
       nodes.forEach(Node::close);
     }

@@ -336,7 +336,7 @@ public final class Applier {
     boolean isLoaded = load(instance, time, checkpoint, trusted);
     MachineSource source = machines().source();
     CompletableFuture<Void> free = captures.allClosed();
-    var unused =
+    var _ =
         free.isDone()
             ? free.thenRun(source::closeReplaced)
             : free.thenRunAsync(source::closeReplaced, loop);

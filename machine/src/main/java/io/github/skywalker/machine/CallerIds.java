@@ -113,7 +113,7 @@ final class CallerIds {
     while (!callersByUse.isEmpty() && callersByUse.first().request().millis() < oldest) {
       KnownCaller due = requireNonNull(caller(callersByUse.removeFirst().request().random()));
       if (due.usedAt() < oldest) {
-        var unused = callers.remove(keyOf(due.hash()));
+        var _ = callers.remove(keyOf(due.hash()));
       } else {
         schedule(due);
       }
@@ -126,7 +126,7 @@ final class CallerIds {
 
   private void forgetOldestCall() {
     RequestId id = Call.of(calls.removeFirst()).id();
-    var unused = callsById.remove(id);
+    var _ = callsById.remove(id);
     KnownCaller caller = requireNonNull(caller(id.millis()));
     if (!caller.hasForgotten() || caller.forgottenUpTo() < id.random()) {
       callers.put(new KnownCaller(caller.hash(), caller.usedAt(), true, id.random()).row());

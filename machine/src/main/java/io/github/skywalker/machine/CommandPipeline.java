@@ -276,7 +276,7 @@ public final class CommandPipeline {
   public void renew(int machine) {
     machines.release(machine);
     wakeUps.restored();
-    var unused = machines.renew(machine, versions.of(machine));
+    var _ = machines.renew(machine, versions.of(machine));
     wakeUps.restored();
     machines.source().closeReplaced();
   }

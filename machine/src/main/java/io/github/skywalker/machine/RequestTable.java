@@ -270,7 +270,7 @@ final class RequestTable {
   /** Forgets all requests, and frees their outputs. */
   void clear() {
     for (Row row = rows.after(null); row != null; row = rows.after(row.request())) {
-      var unused = dropOutput(row);
+      var _ = dropOutput(row);
     }
     rows.clear();
     ahead.clear();

@@ -49,7 +49,7 @@ final class MachineFeedTest {
 
   @Test
   void discardingAStoredStateCountsAsACallOfTheMachine() throws Exception {
-    var unused = machines.execute(1, 0, Value.NOOP, List.of(), Skips.NONE);
+    var _ = machines.execute(1, 0, Value.NOOP, List.of(), Skips.NONE);
     assertEquals(7, reportedNanos);
     assertEquals(0, machines.machines().calls().blockedNanos());
   }

@@ -103,10 +103,10 @@ final class RequestRowsTest {
 
   @Test
   void theNextProcessDeletesTheFile() {
-    var unused = filled(pages(0), 5_000);
+    var _ = filled(pages(0), 5_000);
     assertTrue(Files.exists(directory.resolve("ids")));
 
-    var unusedPages = pages(0);
+    var _ = pages(0);
 
     assertFalse(Files.exists(directory.resolve("ids")));
   }

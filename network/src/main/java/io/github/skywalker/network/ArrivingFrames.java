@@ -38,14 +38,14 @@ final class ArrivingFrames {
         context.fireChannelRead(message);
         int held = frames.bytesOfNext();
         if (!count(held > FREE_BYTES && context.channel().isActive() ? held : 0)) {
-          var unused = count(0);
+          var _ = count(0);
           close.run();
         }
       }
 
       @Override
       public void channelInactive(ChannelHandlerContext context) {
-        var unused = count(0);
+        var _ = count(0);
         context.fireChannelInactive();
       }
 

@@ -200,7 +200,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
     channel.config().setAutoRead(!writer.isCongested() && hasRoom);
     if (!hasRoom && !isRecheckDue && channel.isActive()) {
       isRecheckDue = true;
-      var unused = channel.eventLoop().schedule(this::recheck, RECHECK_NANOS, TimeUnit.NANOSECONDS);
+      var _ = channel.eventLoop().schedule(this::recheck, RECHECK_NANOS, TimeUnit.NANOSECONDS);
     }
   }
 
@@ -223,7 +223,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
     if (cause instanceof InvalidProtocolBufferException) {
       fail("a frame cannot be parsed");
     } else if (cause instanceof IOException) {
-      var unused = channel.close();
+      var _ = channel.close();
     } else {
       fail(String.valueOf(cause.getMessage()));
     }
@@ -232,7 +232,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
   void fail(String reason) {
     if (channel.isActive()) {
       reporter.refused(Party.of(name), reason);
-      var unused = channel.close();
+      var _ = channel.close();
     }
   }
 }

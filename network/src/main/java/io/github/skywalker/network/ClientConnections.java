@@ -111,7 +111,7 @@ final class ClientConnections {
 
   void close() {
     for (Channel channel : List.copyOf(open)) {
-      var unused = channel.close();
+      var _ = channel.close();
     }
   }
 }

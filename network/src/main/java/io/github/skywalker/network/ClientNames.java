@@ -50,7 +50,7 @@ record ClientNames(String clusterName) {
               + " ManagedOptions.clientPolicy on all nodes";
     }
     try {
-      var unused = nameIn(uris);
+      var _ = nameIn(uris);
       return null;
     } catch (IllegalArgumentException invalid) {
       return "its certificate has no valid name of a client: " + invalid.getMessage();

@@ -170,12 +170,12 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
   final void close() {
     phase = Phase.CLOSED;
     if (channel != null) {
-      var unused = channel.close();
+      var _ = channel.close();
     }
   }
 
   final void send(Hello hello) {
-    var unused =
+    var _ =
         channel().writeAndFlush(Frames.of(channel().alloc(), hello), channel().voidPromise());
   }
 

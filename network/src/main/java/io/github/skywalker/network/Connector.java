@@ -53,7 +53,7 @@ record Connector(
         address,
         encryption -> {
           if (!connection.isClosed()) {
-            var unused =
+            var _ =
                 transport.connect(
                     address,
                     encryption,

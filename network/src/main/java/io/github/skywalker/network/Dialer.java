@@ -117,7 +117,7 @@ public final class Dialer implements ClientTransport, AutoCloseable {
                 answer.completeExceptionally(new IOException(reason));
               }
             });
-    var unused = answer.thenRun(() -> line.close("the visit is over"));
+    var _ = answer.thenRun(() -> line.close("the visit is over"));
   }
 
   private Hello.Builder hello() {
@@ -223,7 +223,7 @@ public final class Dialer implements ClientTransport, AutoCloseable {
 
     private void write(MessageLite message) {
       if (channel != null && channel.isActive()) {
-        var unused =
+        var _ =
             channel.writeAndFlush(Frames.of(channel.alloc(), message), channel.voidPromise());
       }
     }
@@ -236,7 +236,7 @@ public final class Dialer implements ClientTransport, AutoCloseable {
           countFailure(node);
         }
         if (channel != null && channel.isRegistered()) {
-          var unused = channel.close();
+          var _ = channel.close();
         }
         listener.closed(reason);
       }

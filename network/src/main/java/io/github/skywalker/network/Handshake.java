@@ -236,7 +236,7 @@ record Handshake(Identity self, String clusterName, Admission admission) {
       verdict.accept(failed(hello, fault));
       return;
     }
-    var unused =
+    var _ =
         answer.whenComplete((found, fault) -> {
           Verdict decided = fault != null ? failed(hello, fault) : found;
           loop.execute(() -> verdict.accept(decided));

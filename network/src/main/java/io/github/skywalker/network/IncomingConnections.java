@@ -53,7 +53,7 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
             .refused(
                 Party.of("a connection"),
                 "the limit of " + maxConnections + " connections is reached");
-        var unused = channel.close();
+        var _ = channel.close();
         return;
       }
       greeting

@@ -257,7 +257,7 @@ final class Link {
         if (frame == null) {
           break;
         }
-        var unused = channel.write(frame, channel.voidPromise());
+        var _ = channel.write(frame, channel.voidPromise());
         wrote = true;
       }
       if (wrote) {

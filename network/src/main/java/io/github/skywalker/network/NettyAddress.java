@@ -93,7 +93,7 @@ public final class NettyAddress implements BoundAddress {
                   protected void initChannel(Channel connection) {
                     ChannelHandler handler = incomingConnections;
                     if (handler == null) {
-                      var unused = connection.close();
+                      var _ = connection.close();
                     } else {
                       connection.pipeline().addLast(handler);
                     }

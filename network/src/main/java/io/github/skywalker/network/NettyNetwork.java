@@ -205,7 +205,7 @@ public final class NettyNetwork implements Network {
   }
 
   private void closeConnections() {
-    var unused = listening.close();
+    var _ = listening.close();
     peers.close();
     incomingConnections.close();
     dialer.close();

@@ -90,7 +90,7 @@ final class PlainConnections {
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
       if (event instanceof SslHandshakeCompletionEvent done) {
         hasMetTls |= done.isSuccess() || Tls.reason(done.cause()) != null;
-        var unused = context.close();
+        var _ = context.close();
       }
     }
 
@@ -100,7 +100,7 @@ final class PlainConnections {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       hasMetTls |= Tls.reason(cause) != null;
-      var unused = context.close();
+      var _ = context.close();
     }
   }
 

@@ -127,7 +127,7 @@ final class ReplyWriter implements ReplyQueue.Outlet {
         replies,
         part -> {
           GroupReplies frame = GroupReplies.newBuilder().addAllReplies(part).build();
-          var unused =
+          var _ =
               channel.writeAndFlush(Frames.of(channel.alloc(), frame), channel.voidPromise());
         });
     if (reserved > 0 || events > 0) {
@@ -146,7 +146,7 @@ final class ReplyWriter implements ReplyQueue.Outlet {
         .writeAndFlush(bytes)
         .addListener(written -> {
           if (!written.isSuccess()) {
-            var unused = channel.close();
+            var _ = channel.close();
           }
           loop.execute(then);
         });

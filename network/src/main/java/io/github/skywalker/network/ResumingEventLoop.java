@@ -132,7 +132,7 @@ final class ResumingEventLoop extends SingleThreadIoEventLoop implements InlineW
   public boolean serve() {
     try {
       if (!isShuttingDown()) {
-        var unused = super.runIo();
+        var _ = super.runIo();
       }
       if (isShuttingDown()) {
         ioHandler().prepareToDestroy();
@@ -141,7 +141,7 @@ final class ResumingEventLoop extends SingleThreadIoEventLoop implements InlineW
       if (!confirmShutdown()) {
         return true;
       }
-      var unused = checkSockets(); // NIO frees the ports of closed sockets only now.
+      var _ = checkSockets(); // NIO frees the ports of closed sockets only now.
       return false;
     } catch (RuntimeException | Error fault) {
       FaultReport.report(log, fault);

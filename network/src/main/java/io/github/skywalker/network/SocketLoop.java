@@ -253,13 +253,13 @@ public final class SocketLoop implements RunLoop {
 
   @Override
   public void close() {
-    var unused = close(TimeUnit.SECONDS.toNanos(3 * CLOSE_SECONDS));
+    var _ = close(TimeUnit.SECONDS.toNanos(3 * CLOSE_SECONDS));
   }
 
   @Override
   public boolean close(long timeoutNanos) {
     long start = System.nanoTime();
-    var unused = events.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS);
+    var _ = events.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS);
     if (inLoop()) {
       return true;
     }

@@ -69,7 +69,7 @@ final class StallDetector extends ChannelDuplexHandler {
                 channel.config().isAutoRead() ? frames : new Object(), frames.receivedBytes());
     Runnable close =
         () -> {
-          var unused = channel.close();
+          var _ = channel.close();
         };
     new StallDetector(channel, inflow, stallMillis, close).begin();
   }

@@ -226,7 +226,7 @@ final class Tls implements AutoCloseable {
 
   /** Checks the files for changes, and the certificates of the open connections, periodically. */
   void watch(EventLoop loop, int periodMillis) {
-    var unused =
+    var _ =
         loop.scheduleWithFixedDelay(
             () -> {
               try {
@@ -270,7 +270,7 @@ final class Tls implements AutoCloseable {
         reporter.refused(Party.of("the open connection with " + hostOf(channel)), flaw);
       }
       if (flaw != null || (isUsable && present.isReplaced(engine))) {
-        var unused = channel.close();
+        var _ = channel.close();
       }
     });
   }

@@ -31,7 +31,7 @@ final class ArrivingFramesTest {
       FrameDecoder decoder = new FrameDecoder(1 << 20);
       Runnable close =
           () -> {
-            var unused = channel.close();
+            var _ = channel.close();
           };
       channel.pipeline().addLast(frames.counterOf(decoder, close), decoder);
       frame =
@@ -76,7 +76,7 @@ final class ArrivingFramesTest {
 
   @Test
   void aClosedConnectionFreesItsPart() {
-    var unused = new Upload(90_000).channel.close();
+    var _ = new Upload(90_000).channel.close();
 
     new Upload(90_000).finish();
   }

@@ -314,7 +314,7 @@ class InlineWorkTest {
     int port = listening.localAddress().getPort();
     Runnable closes =
         () -> {
-          var unused = loop.shutdownGracefully(0, 5, TimeUnit.SECONDS);
+          var _ = loop.shutdownGracefully(0, 5, TimeUnit.SECONDS);
           block();
         };
 

@@ -440,12 +440,12 @@ public final class PaxosNode implements Node {
 
   @Override
   public void close() {
-    var unused = close(DEFAULT_CLOSE_TIMEOUT);
+    var _ = close(DEFAULT_CLOSE_TIMEOUT);
   }
 
   @Override
   public boolean close(Duration timeout) {
-    var unused = closeAsync();
+    var _ = closeAsync();
     if (resources
         .loops()
         .ownsCurrentThread()) { // A thread of the node cannot wait for its own end.
@@ -476,7 +476,7 @@ public final class PaxosNode implements Node {
       outOfMemoryLogged = true;
     }
     groups.all().forEach(group -> group.shutdown().leaveAtOnce("the JVM has run out of memory"));
-    var unused = shutdown.await(OUT_OF_MEMORY_TIMEOUT.toNanos());
+    var _ = shutdown.await(OUT_OF_MEMORY_TIMEOUT.toNanos());
   }
 
   /** Begins to close the node, and does not wait; see {@link NodeShutdown#begin}. */

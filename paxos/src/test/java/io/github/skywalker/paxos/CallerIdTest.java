@@ -63,7 +63,7 @@ final class CallerIdTest {
       cluster.start(master);
       for (int id = 1; id <= 3; id++) {
         cluster.catchUp(id);
-        var unused = cluster.node(id).control().local().checkpoint(0).join();
+        var _ = cluster.node(id).control().local().checkpoint(0).join();
       }
       long third = send(cluster.node(1), 3);
 
@@ -100,7 +100,7 @@ final class CallerIdTest {
         assertOutput(1, server.group("orders"));
         assertOutput(2, server.group("orders"));
         if (server.groups().contains(id)) {
-          var unused = server.control().local().checkpoint(id).join();
+          var _ = server.control().local().checkpoint(id).join();
         }
       }
       assertOutput(3, remote);
@@ -120,7 +120,7 @@ final class CallerIdTest {
   void aFullGroupRefusesOnlyNewCallers(@TempDir Path directory) throws IOException {
     try (ManagedCluster cluster = new ManagedCluster(directory, 3).startFirst(3)) {
       GroupHandle group = cluster.node(0).group("orders");
-      var unused = group.create(ManagedCluster.TYPE, 1).join();
+      var _ = group.create(ManagedCluster.TYPE, 1).join();
       assertOutput(1, group);
       List<CompletableFuture<ProposeResult>> waiting = new ArrayList<>();
       for (int caller = 1; caller < 100_000; caller++) {

@@ -38,7 +38,7 @@ final class CheckpointNoticesTest {
       for (int i = 0; i < 20; i++) {
         assertEquals(Status.OK, shard.propose("x".repeat(60_000).getBytes(UTF_8)).join().status());
       }
-      var unused = cluster.node(0).query(id, new byte[0], ReadConsistency.LINEARIZABLE).join();
+      var _ = cluster.node(0).query(id, new byte[0], ReadConsistency.LINEARIZABLE).join();
       cluster.node(0).control().local().checkpoint(id).join();
       cluster.stop(0);
       cluster.start(0).ready().join();

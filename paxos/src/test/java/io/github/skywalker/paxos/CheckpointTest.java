@@ -273,7 +273,7 @@ final class CheckpointTest {
       List<Integer> others = IntStream.of(1, 2, 3).filter(id -> id != voter).boxed().toList();
       others.forEach(cluster::stop);
       for (int i = 0; i < 3; i++) {
-        var unused = cluster.node(voter).propose(0, TestCluster.bytes("never " + i));
+        var _ = cluster.node(voter).propose(0, TestCluster.bytes("never " + i));
       }
       cluster.stop(voter);
       for (int other : others) {
@@ -345,7 +345,7 @@ final class CheckpointTest {
       cluster.world(1).faults =
           (operation, file) ->
               file.toString().endsWith(".segment") ? new IOException("told to fail") : null;
-      var unused = cluster.node(1).control().local().removeGroup(0);
+      var _ = cluster.node(1).control().local().removeGroup(0);
       cluster.stop(1);
       cluster.world(1).faults = (operation, file) -> null;
       cluster.start(1);

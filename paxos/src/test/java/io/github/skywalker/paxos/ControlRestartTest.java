@@ -24,7 +24,7 @@ final class ControlRestartTest {
       cluster.startFounders();
       List<Envelope> answers = new CopyOnWriteArrayList<>();
       cluster.world(2).loses = message -> message.hasControlAnswer() && answers.add(message);
-      var unused = askSecondNode(cluster, "no such group");
+      var _ = askSecondNode(cluster, "no such group");
       await(() -> answers.size() == 1);
 
       cluster.stop(1);

@@ -143,7 +143,7 @@ final class DamagedLogTest {
   @Test
   void aValueThatIsDamagedWhileTheNodeRunsIsReplacedByACheckpoint() throws IOException {
     writeBusy(2); // The log writes its last page again with each batch.
-    var unused = DiskFaultTest.flip(cluster.dataDirectory(victim).resolve("log"), bytes(MARKER));
+    var _ = DiskFaultTest.flip(cluster.dataDirectory(victim).resolve("log"), bytes(MARKER));
 
     try (LogLines lines = new LogLines(Journal.class)) {
       assertTrue(fillLog() <= MAX_LOG_BYTES);
@@ -227,7 +227,7 @@ final class DamagedLogTest {
 
   private void restartWithDamage(byte[] content) throws IOException {
     cluster.stop(victim);
-    var unused = DiskFaultTest.flip(cluster.dataDirectory(victim).resolve("log"), content);
+    var _ = DiskFaultTest.flip(cluster.dataDirectory(victim).resolve("log"), content);
     startVictim();
   }
 

@@ -203,7 +203,7 @@ final class DiskFaultTest {
     await(() -> unsynced.get() == 0);
     failLog(3, Operation.FORCE);
     for (int i = 0; i < 100; i++) {
-      var unused = cluster.node(1).propose(0, bytes("value " + i));
+      var _ = cluster.node(1).propose(0, bytes("value " + i));
     }
     assertHalted(3, "the log failed: Input/output error at ");
     cluster.stop(3);

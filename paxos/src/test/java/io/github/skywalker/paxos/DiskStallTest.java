@@ -81,7 +81,7 @@ final class DiskStallTest {
             writing.countDown();
             return hang(disk, operation, file);
           };
-      var unused = cluster.node(1).propose(0, TestCluster.bytes("during the pause"));
+      var _ = cluster.node(1).propose(0, TestCluster.bytes("during the pause"));
       assertTrue(writing.await(30, TimeUnit.SECONDS));
       world.moveClock(Duration.ofSeconds(10));
       // Runs after the next check.

@@ -361,7 +361,7 @@ final class EphemeralDisputesTest {
     failAtBad(2, 3, 4);
     Node corrected = start(5);
     Wait.seconds(30).until(corrected::health, Health::isReady);
-    var unused = lab.cluster.catalog(2).setReplicas("g", 4);
+    var _ = lab.cluster.catalog(2).setReplicas("g", 4);
 
     awaitHealth(corrected, "the states of the replicas differ");
     Wait.slowly(5, "no wrong advice")

@@ -79,7 +79,7 @@ final class ExitProcess {
     if (exitPoint == ExitPoint.CALLBACK) {
       node.propose(0, value, result -> exit());
     } else {
-      var unused = node.propose(0, value).thenAccept(result -> exit());
+      var _ = node.propose(0, value).thenAccept(result -> exit());
     }
     Thread.sleep(Long.MAX_VALUE);
   }

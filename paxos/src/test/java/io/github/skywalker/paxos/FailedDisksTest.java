@@ -99,7 +99,7 @@ final class FailedDisksTest {
     worlds.forEach(world -> fail(world, failing));
     assertTrue(checkStop(2).isSafe());
 
-    var unused = lab.cluster.catalog(2).resumeMoves();
+    var _ = lab.cluster.catalog(2).resumeMoves();
 
     awaitFailedLog(0);
     awaitFailedLog(1);

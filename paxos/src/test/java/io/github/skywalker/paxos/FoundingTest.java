@@ -43,7 +43,7 @@ final class FoundingTest {
 
   @BeforeEach
   void requireVirtualNetwork() {
-    var unused = VirtualBed.current(); // No real port may open beyond loopback.
+    var _ = VirtualBed.current(); // No real port may open beyond loopback.
   }
 
   private static NodeOptions.Builder beyondLoopback(NodeOptions.Builder node) {
@@ -61,7 +61,7 @@ final class FoundingTest {
   }
 
   private static void init(Node node) {
-    var unused = node.control().local().run("init", List.of()).join();
+    var _ = node.control().local().run("init", List.of()).join();
   }
 
   private static String refusalOfInit(Node node) {
@@ -213,7 +213,7 @@ final class FoundingTest {
       init(cluster.node(1));
       assertEquals(Status.OK, cluster.propose(1, "saved").status());
       Path backup = directory.resolve("backup");
-      var unused = ClusterBackup.of(cluster.node(1)).writeTo(backup);
+      var _ = ClusterBackup.of(cluster.node(1)).writeTo(backup);
       cluster.stop(1);
       loseDisk(cluster, 1);
       try (Restore restore = Restore.fromBackup(backup)) {

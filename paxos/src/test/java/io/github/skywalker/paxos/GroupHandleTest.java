@@ -94,7 +94,7 @@ final class GroupHandleTest {
             case 1 -> node.propose(id, value);
             default -> group.propose(value, ProposeOptions.DEFAULT);
           };
-      var unused = result.thenRun(() -> answered.add(number));
+      var _ = result.thenRun(() -> answered.add(number));
       VirtualBed.pass(Duration.ofMillis(i / 6));
     }
     List<Integer> all = IntStream.range(0, 60).boxed().toList();

@@ -89,8 +89,8 @@ final class HungMasterTest {
           .until(() -> hung.groups().contains(group) && LocalReplica.of(hung, group).isMaster());
       try {
         assertEquals(Status.OK, other.propose(group, new byte[1]).join().status());
-        var unusedAnswer = hung.query(group, new byte[0], ReadConsistency.LOCAL);
-        var unusedCheckpoint = hung.control().local().checkpoint(group);
+        var _ = hung.query(group, new byte[0], ReadConsistency.LOCAL);
+        var _ = hung.control().local().checkpoint(group);
         gate.awaitBlocked();
         assertEquals(Status.OK, other.propose(group, new byte[1]).join().status());
 

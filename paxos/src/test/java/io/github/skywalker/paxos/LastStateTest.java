@@ -135,7 +135,7 @@ final class LastStateTest {
   }
 
   private void write() {
-    var unused = cluster.node(0).propose(group, bytes("one")).join();
+    var _ = cluster.node(0).propose(group, bytes("one")).join();
   }
 
   private String read() {

@@ -56,7 +56,7 @@ final class LocalReplicaTest {
 
       cluster.catalog(0).deleteGroup("single").get();
 
-      var unused = Wait.seconds(30).until(() -> host.replica(group), Optional::isEmpty);
+      var _ = Wait.seconds(30).until(() -> host.replica(group), Optional::isEmpty);
       assertEquals(
           Status.INVALID_NODE, assertThrows(NodeException.class, replica::report).status());
       var read = replica.read(ReadConsistency.LOCAL, () -> 1);

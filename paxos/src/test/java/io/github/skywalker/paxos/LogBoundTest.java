@@ -121,7 +121,7 @@ final class LogBoundTest {
                 .groupType(
                     "counter",
                     group -> {
-                      var unused = groupOptions.apply(group.machine(new Counter()));
+                      var _ = groupOptions.apply(group.machine(new Counter()));
                     })
                 .groupType("plain", group -> group.machine(command -> null));
     for (int place = 0; place < 3; place++) {

@@ -148,7 +148,7 @@ final class LongSubscriptionTest {
       write(LARGE_BYTES);
     }
 
-    var unused = feed().fromOldest().listen(this::take);
+    var _ = feed().fromOldest().listen(this::take);
 
     cluster.await(Duration.ofSeconds(100), "the events", () -> received == newest());
     assertReceivedOnce(eventBytes);

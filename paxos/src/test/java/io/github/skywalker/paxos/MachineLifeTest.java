@@ -109,10 +109,10 @@ class MachineLifeTest {
     CompletableFuture<ProposeResult> proposed = node.propose(group, VALUE);
     switch (call) {
       case "query" -> {
-        var unused = node.query(group, VALUE, ReadConsistency.LOCAL);
+        var _ = node.query(group, VALUE, ReadConsistency.LOCAL);
       }
       case "capture", "writeTo" -> {
-        var unused = proposed.thenCompose(result -> node.control().local().checkpoint(group));
+        var _ = proposed.thenCompose(result -> node.control().local().checkpoint(group));
       }
       default -> {}
     }
@@ -339,7 +339,7 @@ class MachineLifeTest {
           gate.call("configure");
           group.machine(gate);
         });
-    var unused = node.control().catalog().createGroup("blocked", "gated", 1);
+    var _ = node.control().catalog().createGroup("blocked", "gated", 1);
     gate.awaitBlocked();
 
     int id = node.control().catalog().createGroup("free", ManagedCluster.TYPE, 1).join();

@@ -162,7 +162,7 @@ final class MachineSupplierTest {
   }
 
   private static void checkpoint(Node node, int group) {
-    var unused = count(node, group);
+    var _ = count(node, group);
     node.control().local().checkpoint(group).join();
   }
 

@@ -137,7 +137,7 @@ public final class ManagedCluster implements AutoCloseable {
       managed.groupType(
           TYPE,
           group -> {
-            var unused =
+            var _ =
                 groupOptions.apply(
                     group.machine(ListMachine::new).maxElectionDelay(Duration.ofMillis(100)));
           });

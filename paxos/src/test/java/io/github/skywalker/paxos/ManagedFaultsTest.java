@@ -160,7 +160,7 @@ final class ManagedFaultsTest {
     Node victim = cluster.node(holderOf("a"));
     LocalReplica.of(victim, group).readBarrier(ReadConsistency.LINEARIZABLE).join();
     faulty.set(group);
-    var unused = victim.control().local().retireMaster(group);
+    var _ = victim.control().local().retireMaster(group);
 
     int sick =
         Wait.seconds(60)

@@ -87,7 +87,7 @@ final class ManagedGroupsTest {
       if (open.isEmpty()) {
         ended.complete(null);
       } else {
-        var unused = open.remove().thenAccept(this::check).whenComplete(this::checked);
+        var _ = open.remove().thenAccept(this::check).whenComplete(this::checked);
       }
     }
 

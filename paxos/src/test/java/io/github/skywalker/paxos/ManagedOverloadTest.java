@@ -177,7 +177,7 @@ final class ManagedOverloadTest {
     try (ManagedCluster cluster = start(1_000);
         VirtualClient client = VirtualClient.connect(cluster.address(0))) {
       List<GroupHandle> group = List.of(create(cluster, client, "a"));
-      var unused = offer(group, 20, 2, () -> {}).await();
+      var _ = offer(group, 20, 2, () -> {}).await();
 
       assertEquals(Map.of(Status.OK, 12_000), offer(group, 3_000, 4, () -> {}).await().counts);
     }
@@ -188,7 +188,7 @@ final class ManagedOverloadTest {
     try (ManagedCluster cluster = start(1_000);
         VirtualClient client = VirtualClient.connect(cluster.address(0))) {
       List<GroupHandle> group = List.of(create(cluster, client, "a"));
-      var unused = offer(group, 500, 2, () -> {});
+      var _ = offer(group, 500, 2, () -> {});
 
       cluster.stop(1);
       cluster.stop(2);
@@ -229,7 +229,7 @@ final class ManagedOverloadTest {
     }
     int rest = left;
     if (rest > 0) {
-      var unused = group.awaitRoom().thenRun(() -> load(group, results, rest));
+      var _ = group.awaitRoom().thenRun(() -> load(group, results, rest));
     }
   }
 

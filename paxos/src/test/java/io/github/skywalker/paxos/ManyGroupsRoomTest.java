@@ -58,7 +58,7 @@ final class ManyGroupsRoomTest {
     }
     int rest = left;
     if (rest > 0) {
-      var unused = group.awaitRoom().thenRun(() -> load(group, command, rest));
+      var _ = group.awaitRoom().thenRun(() -> load(group, command, rest));
     }
   }
 

@@ -227,13 +227,13 @@ final class MasterTest {
       var result = cluster.node(node).control().local().retireMaster(handedOver);
       while (!result.isDone() || cluster.master(handedOver) == node) {
         for (int group : groups) {
-          var unused = cluster.node(node).propose(group, bytes("x")).get(20, TimeUnit.SECONDS);
+          var _ = cluster.node(node).propose(group, bytes("x")).get(20, TimeUnit.SECONDS);
           assertTrue(LocalReplica.of(cluster.node(node), group).isMaster(), "of group " + group);
         }
       }
       assertEquals(Status.OK, result.get().status());
       for (int group : groups) {
-        var unused = cluster.node(node).propose(group, bytes("y")).get(20, TimeUnit.SECONDS);
+        var _ = cluster.node(node).propose(group, bytes("y")).get(20, TimeUnit.SECONDS);
         assertTrue(LocalReplica.of(cluster.node(node), group).isMaster(), "of group " + group);
       }
     }

@@ -52,7 +52,7 @@ final class NodeAttributesTest {
 
   private static void awaitSeen(List<Node> nodes, int id, Map<String, String> attributes) {
     for (Node node : nodes) {
-      var unused = Wait.seconds(30).until(() -> node.control().attributes(id), attributes::equals);
+      var _ = Wait.seconds(30).until(() -> node.control().attributes(id), attributes::equals);
     }
   }
 
@@ -71,7 +71,7 @@ final class NodeAttributesTest {
       cluster.stop(master);
       int successor = cluster.master();
       Node follower = cluster.node(4);
-      var unused =
+      var _ =
           Wait.seconds(30)
               .until(
                   () ->
@@ -103,7 +103,7 @@ final class NodeAttributesTest {
         start(cluster, place, "db" + place);
       }
       cluster.runningNodes().forEach(node -> node.ready().join());
-      var unused = cluster.awaitSettled(0, layout -> layout.nodes().size() == PLACES);
+      var _ = cluster.awaitSettled(0, layout -> layout.nodes().size() == PLACES);
       int group = cluster.node(0).group("orders").create(ManagedCluster.TYPE, 3).join();
       try (VirtualClient client = VirtualClient.connect(cluster.address(0), cluster.address(1))) {
         assertAllSeen(cluster, client);
@@ -141,7 +141,7 @@ final class NodeAttributesTest {
             .toList();
     all.forEach(
         each -> awaitSeen(cluster.runningNodes(), each.member().nodeId(), each.attributes()));
-    var unused = Wait.seconds(30).until(() -> client.nodes().join(), all::equals);
+    var _ = Wait.seconds(30).until(() -> client.nodes().join(), all::equals);
   }
 
   /** Returns the place of the master. */
@@ -162,7 +162,7 @@ final class NodeAttributesTest {
       cluster.groupOptions = group -> group.balanceMaster(false);
       Node node = cluster.startFirst(3).node(0);
       Shards shards = node.shards("carts");
-      var unused = shards.create(ManagedCluster.TYPE, 3, 3).join();
+      var _ = shards.create(ManagedCluster.TYPE, 3, 3).join();
       for (String key : List.of("a", "b", "c", "d")) {
         GroupHandle handle = shards.of(key);
         NodeInfo master = handle.master().join();
@@ -177,7 +177,7 @@ final class NodeAttributesTest {
       GroupHandle group = cluster.node(0).group("orders");
       assertEquals(Status.INVALID_NODE, failureOf(group));
 
-      var unused = group.create(ManagedCluster.TYPE, 3).join();
+      var _ = group.create(ManagedCluster.TYPE, 3).join();
       cluster.stop(1);
       cluster.stop(2);
       Wait.seconds(30)

@@ -163,7 +163,7 @@ final class NodeBoundsTest {
 
     try (VirtualClient client = VirtualClient.connect(ofMinutes(1), cluster.address(0))) {
       for (int i = 0; i < 4 * groups.size(); i++) {
-        var unused =
+        var _ =
             client
                 .group("g" + i % groups.size())
                 .propose(new byte[valueBytes])
@@ -315,10 +315,10 @@ final class NodeBoundsTest {
     try (VirtualClient late = VirtualClient.connect(cluster.address(0))) {
       try (VirtualClient early = VirtualClient.connect(cluster.address(0))) {
         for (int i = 0; i < 1_100; i++) {
-          var unused = early.feeds().group("a").listen(event -> {});
+          var _ = early.feeds().group("a").listen(event -> {});
         }
         pass(ofSeconds(5));
-        var unused = late.feeds().group("a").fromOldest().listen(received::add);
+        var _ = late.feeds().group("a").fromOldest().listen(received::add);
         pass(ofSeconds(5));
         assertEquals(List.of(), received);
       }

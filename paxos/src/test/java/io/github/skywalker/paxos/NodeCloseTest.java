@@ -247,7 +247,7 @@ final class NodeCloseTest {
     try (cluster) {
       cluster.startFounders();
       cluster.master(); // A master entry was executed, so a checkpoint can be taken.
-      var unused = cluster.node(1).control().local().checkpoint(0);
+      var _ = cluster.node(1).control().local().checkpoint(0);
       closeWhileBlocked(cluster);
       assertTrue(report().contains("SlowWriter"), report());
       IOException locked = assertThrows(IOException.class, () -> cluster.start(1));

@@ -95,7 +95,7 @@ final class OneAddressTest {
 
         var feed = client.feeds().group("g" + i);
         List<FeedEvent> events = new CopyOnWriteArrayList<>();
-        var unused = feed.fromOldest().listen(events::add);
+        var _ = feed.fromOldest().listen(events::add);
         Wait.seconds(10).until(() -> events.size() == 2);
         assertArrayEquals(bytes(large), events.get(1).value());
         feed.commit("billing", events.get(1).position()).join();

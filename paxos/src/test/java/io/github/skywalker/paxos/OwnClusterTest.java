@@ -111,7 +111,7 @@ final class OwnClusterTest {
 
   private void beginClose(int... places) {
     for (int place : places) {
-      var unused = TestBed.current().inside(cluster.node(place)).closeAsync();
+      var _ = TestBed.current().inside(cluster.node(place)).closeAsync();
     }
   }
 

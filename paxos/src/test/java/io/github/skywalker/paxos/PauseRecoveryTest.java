@@ -149,7 +149,7 @@ final class PauseRecoveryTest {
   private void write(int perSecond, Duration time) {
     for (long ticks = time.dividedBy(TICK); ticks > 0; ticks--) {
       for (long writes = perSecond * TICK.toMillis() / 1000; writes > 0; writes--) {
-        var unused = groups.get(random.nextInt(groups.size())).propose(new byte[9]);
+        var _ = groups.get(random.nextInt(groups.size())).propose(new byte[9]);
       }
       VirtualBed.pass(TICK);
     }

@@ -47,7 +47,7 @@ final class PlannedSkipTest {
       lab.throwing.clear();
       lab.start(1);
       lab.await(1, State.SERVING);
-      var unused = lab.cluster.node(1).control().local().checkpoint(lab.group);
+      var _ = lab.cluster.node(1).control().local().checkpoint(lab.group);
       VirtualBed.pass(Duration.ofSeconds(2));
       HookedWorld withoutState = new HookedWorld();
       withoutState.loses = Envelope::hasPiece;

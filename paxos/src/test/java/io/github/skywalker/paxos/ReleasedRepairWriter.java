@@ -171,7 +171,7 @@ final class ReleasedRepairWriter {
 
   private void write(String group, int first, int last) {
     for (int number = first; number <= last; number++) {
-      var unused = propose(nodes[0], group, millis, number);
+      var _ = propose(nodes[0], group, millis, number);
     }
   }
 

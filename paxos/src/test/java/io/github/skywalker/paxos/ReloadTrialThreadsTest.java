@@ -80,7 +80,7 @@ final class ReloadTrialThreadsTest extends TriedCounters {
       }
     }
     try (ManagedCluster cluster = new ManagedCluster(directory, 3)) {
-      var unused = start(cluster, 3, options -> options.machine(SlowLoads::new));
+      var _ = start(cluster, 3, options -> options.machine(SlowLoads::new));
       List<Node> nodes = new ArrayList<>(cluster.runningNodes());
       nodes.forEach(each -> assertEquals(1, count(each)));
       Node master =

@@ -188,7 +188,7 @@ final class ReturnCostTest {
     while (!ends.getAsBoolean()) {
       long sent = now();
       openWrites++;
-      var unused =
+      var _ =
           client
               .group("g" + random.nextInt(GROUPS))
               .propose(new byte[100])

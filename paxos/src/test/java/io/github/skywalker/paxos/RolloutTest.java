@@ -122,7 +122,7 @@ final class RolloutTest {
   void anEmptyNodeWaitsForAGroupWhoseReplicasAllWaitAtACommand() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory.resolve("lab"))) {
       lab.throwing.addAll(List.of(0, 1, 2));
-      var unused = lab.client.group("g").propose(TestCluster.bytes("bad"));
+      var _ = lab.client.group("g").propose(TestCluster.bytes("bad"));
       lab.await(0, GroupReport.State.WAITING);
       lab.await(1, GroupReport.State.WAITING);
       lab.cluster.loseDisk(2);
@@ -163,10 +163,10 @@ final class RolloutTest {
     cluster.startFirst(3);
     int group = createGroup("g", 3);
     worlds.forEach(world -> world.drops = (Envelope message) -> message.getGroup() == group);
-    var unused = TestBed.current().inside(cluster.node(2)).closeAsync();
+    var _ = TestBed.current().inside(cluster.node(2)).closeAsync();
     cluster.awaitLayout(0, layout -> layout.group("g").orElseThrow().move().isPresent());
-    unused = TestBed.current().inside(cluster.node(1)).closeAsync();
-    unused = TestBed.current().inside(cluster.node(0)).closeAsync();
+    var _ = TestBed.current().inside(cluster.node(1)).closeAsync();
+    var _ = TestBed.current().inside(cluster.node(0)).closeAsync();
     IntStream.range(0, 3).forEach(cluster::stop);
     worlds.clear();
     for (int place = 0; place < 3; place++) {

@@ -135,7 +135,7 @@ final class ShardConsumersTest {
   private static FeedEvent first(Feed feed) {
     CompletableFuture<FeedEvent> first = new CompletableFuture<>();
     try (FeedSubscription subscription = feed.listen(first::complete)) {
-      var unused =
+      var _ =
           subscription
               .ended()
               .exceptionally(failure -> {

@@ -222,7 +222,7 @@ final class ShardsTest {
     VirtualClient client = connect();
     GroupHandle byName = client.handle(name);
 
-    var unused = client.shards(NAME).of("key").propose(ALL);
+    var _ = client.shards(NAME).of("key").propose(ALL);
 
     assertFalse(byName.hasRoom());
     assertTrue(client.handle("other").hasRoom());
@@ -296,7 +296,7 @@ final class ShardsTest {
   @ValueSource(ints = {0, 1, 2, 4, 8, 30})
   void anInterruptedCreationLeavesAllShardsOrNoneAndCanBeRepeated(int millis) throws IOException {
     VirtualClient creator = connect();
-    var unused = creator.shards(NAME).create(TYPE, 4, 3);
+    var _ = creator.shards(NAME).create(TYPE, 4, 3);
     VirtualBed.pass(Duration.ofMillis(millis));
     creator.close();
     cluster.close();

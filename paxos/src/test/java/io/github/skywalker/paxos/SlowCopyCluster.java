@@ -228,7 +228,7 @@ public final class SlowCopyCluster implements AutoCloseable {
                     : managed.groupType(
                         TYPE,
                         group -> {
-                          var unused = groupOptions.apply(group.machine(new Ballast(place)));
+                          var _ = groupOptions.apply(group.machine(new Ballast(place)));
                         }));
     return nodes.start(place);
   }
@@ -278,7 +278,7 @@ public final class SlowCopyCluster implements AutoCloseable {
       return;
     }
     written++;
-    var unused =
+    var _ =
         client
             .group(GROUP)
             .propose(new byte[commandBytes])

@@ -72,7 +72,7 @@ final class SlowQueriesTest {
       world.diverts = (loop, task) -> false;
       meanwhile.run();
     });
-    var unused = cluster.node(place).query(groups.get(group), new byte[1], ReadConsistency.LOCAL);
+    var _ = cluster.node(place).query(groups.get(group), new byte[1], ReadConsistency.LOCAL);
     while (!inQuery.isEmpty() || !tasks.isEmpty()) {
       Wait.seconds(5).until(() -> !tasks.isEmpty());
       tasks.remove().run();

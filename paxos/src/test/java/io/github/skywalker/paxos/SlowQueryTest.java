@@ -115,7 +115,7 @@ final class SlowQueryTest {
       start(cluster, () -> VirtualBed.work(Duration.ofSeconds(2)));
       try (VirtualClient client = VirtualClient.connect(cluster.address(0))) {
         client.group("g").propose(QUESTION).join(); // Finds the master.
-        var unusedFirst = client.group("g").query(QUESTION);
+        var _ = client.group("g").query(QUESTION);
         var second = client.group("g").query(QUESTION);
         VirtualBed.pass(Duration.ofSeconds(1));
         assertFalse(second.isDone());

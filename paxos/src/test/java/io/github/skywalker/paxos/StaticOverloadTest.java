@@ -94,7 +94,7 @@ final class StaticOverloadTest {
       Results before = offer(cluster, CAPACITY / 2, 500);
       Results first = offer(cluster, 2 * CAPACITY, 1_500);
       Results steady = offer(cluster, 2 * CAPACITY, 1_000);
-      var unused = offer(cluster, CAPACITY / 2, 300);
+      var _ = offer(cluster, CAPACITY / 2, 300);
       Results after = offer(cluster, CAPACITY / 2, 200);
 
       assertEquals(Set.of(Status.OK), before.await().counts.elementSet());
@@ -118,7 +118,7 @@ final class StaticOverloadTest {
   @Test
   void aShortBurstIsAdmittedWhole() throws IOException {
     try (TestCluster cluster = start(1)) {
-      var unused = offer(cluster, CAPACITY / 2, 500);
+      var _ = offer(cluster, CAPACITY / 2, 500);
       Results burst = offer(cluster, 3 * CAPACITY, 200).await();
       assertEquals(Set.of(Status.OK), burst.counts.elementSet());
     }

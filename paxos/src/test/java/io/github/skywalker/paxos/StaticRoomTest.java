@@ -47,7 +47,7 @@ final class StaticRoomTest {
     }
     int rest = left;
     if (rest > 0) {
-      var unused = LocalReplica.of(node, group).awaitRoom().thenRun(() -> load(node, group, rest));
+      var _ = LocalReplica.of(node, group).awaitRoom().thenRun(() -> load(node, group, rest));
     }
   }
 

@@ -213,7 +213,7 @@ final class TakeoverTest {
 
     @Override
     public void send(int to, Lane lane, Envelope message) {
-      var unused =
+      var _ =
           loop.at(
               loop.nanos() + STEP_NANOS,
               () -> {

@@ -111,7 +111,7 @@ final class TwoSitesTest {
       int number = written++;
       BitSet ofGroup = acknowledged.get(number % groups);
       long began = System.nanoTime();
-      var unused =
+      var _ =
           client
               .group("group-" + number % groups)
               .propose(ByteBuffer.allocate(VALUE_BYTES).putInt(number).array())

@@ -196,10 +196,10 @@ final class UnreadableStateTest {
     fault = thrown;
     switch (call) {
       case QUERY, CAPTURE_QUERY, ANSWER -> {
-        var unused = query();
+        var _ = query();
       }
       case READ -> {
-        var unused =
+        var _ =
             LocalReplica.of(victim(), group)
                 .read(ReadConsistency.LOCAL, Executors.callable(() -> failIn(call)));
       }
@@ -210,7 +210,7 @@ final class UnreadableStateTest {
                 return fault == null;
               });
       case CAPTURE, WRITE -> {
-        var unused = victim().control().local().checkpoint(group);
+        var _ = victim().control().local().checkpoint(group);
       }
       case RESTORE -> {
         victim().control().local().checkpoint(group).join();

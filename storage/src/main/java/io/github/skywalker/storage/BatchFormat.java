@@ -131,7 +131,7 @@ final class BatchFormat {
           return false;
         }
         int stored = file.getInt(at);
-        var unused = SegmentReplay.record(file, at, visitor);
+        var _ = SegmentReplay.record(file, at, visitor);
         crc.reset();
         file.update(crc, at + Integer.BYTES, (int) length - Integer.BYTES);
         if (((int) crc.getValue() ^ salt(base)) != stored) {

@@ -243,7 +243,7 @@ final class LogRecovery {
             content(file),
             (batch, groups, records) -> {
               if (isNeeded && batch.base() == base && batch.number() > newestReplayed) {
-                var unused = open(file, base);
+                var _ = open(file, base);
                 records.passTo(index::put);
                 noteReplayed(batch, groups);
                 endReplayed = batch.end();

@@ -408,7 +408,7 @@ public final class LogWriter {
   private void setIdleTimer() {
     if (!idleTimerSet && failure == null) {
       idleTimerSet = true;
-      var unused =
+      var _ =
           loop.at(Math.max(idleSince, clock.nanos() - IDLE_NANOS) + IDLE_NANOS, this::idle);
     }
   }

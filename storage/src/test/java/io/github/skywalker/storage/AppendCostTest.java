@@ -79,7 +79,7 @@ final class AppendCostTest {
           long before = threads.getCurrentThreadAllocatedBytes();
           journal.append(batch);
           journal.sync();
-          var unused = journal.upkeep(false);
+          var _ = journal.upkeep(false);
           allocated += threads.getCurrentThreadAllocatedBytes() - before;
         }
       }

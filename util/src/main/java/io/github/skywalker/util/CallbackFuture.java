@@ -39,10 +39,10 @@ public final class CallbackFuture<T extends @Nullable Object> extends Completabl
       return source;
     }
     CompletableFuture<T> future = completedBy(callbacks);
-    var unusedResult =
+    var _ =
         source.handle((value, failure) ->
             failure == null ? future.complete(value) : future.completeExceptionally(failure));
-    var unusedCancel =
+    var _ =
         future.handle((value, failure) -> future.isCancelled() && source.cancel(false));
     return future;
   }

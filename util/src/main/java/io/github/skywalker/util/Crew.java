@@ -192,7 +192,7 @@ public final class Crew {
 
     @Override
     public void close() {
-      var unused = close(Long.MAX_VALUE);
+      var _ = close(Long.MAX_VALUE);
     }
 
     @Override

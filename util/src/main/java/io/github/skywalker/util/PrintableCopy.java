@@ -57,8 +57,8 @@ public final class PrintableCopy extends Exception {
   /** Calls the methods that loggers use in place of {@code printStackTrace}. */
   private static void read(@Nullable Throwable thrown, Set<Throwable> seen) {
     if (thrown != null && seen.add(thrown)) {
-      var unusedMessage = thrown.getMessage();
-      var unusedTrace = thrown.getStackTrace();
+      var _ = thrown.getMessage();
+      var _ = thrown.getStackTrace();
       read(thrown.getCause(), seen);
       for (Throwable suppressed : thrown.getSuppressed()) {
         read(suppressed, seen);

@@ -33,7 +33,7 @@ public final class RoomLine {
    */
   synchronized void join(RoomWaiters group, boolean isFirst) {
     if (members.add(group)) {
-      var unused = isFirst ? order.offerFirst(group) : order.offerLast(group);
+      var _ = isFirst ? order.offerFirst(group) : order.offerLast(group);
       isEmpty = false;
     }
   }

@@ -166,7 +166,7 @@ public final class ThreadLoop implements RunLoop, InlineRunner.Guest {
 
   @Override
   public void close() {
-    var unused = close(Long.MAX_VALUE);
+    var _ = close(Long.MAX_VALUE);
   }
 
   @Override

@@ -48,7 +48,7 @@ final class TimeLimitTest {
 
   private static void block() {
     Gate present = gate;
-    var unused =
+    var _ =
         Uninterruptibles.awaitUninterruptibly(present.open, LONGEST_SECONDS, TimeUnit.SECONDS);
     present.left = true;
   }

@@ -201,7 +201,7 @@ final class Claims {
   void withdraw(Claim claim) {
     if (claim.hold == null && all.contains(claim)) {
       if (claim.id != 0) {
-        var unused = release(claim.id);
+        var _ = release(claim.id);
       }
       forget(claim);
     }
@@ -210,7 +210,7 @@ final class Claims {
   private CompletableFuture<Void> release(long id) {
     Bytes command = new Bytes().tag(Protocol.RELEASE).number(owner.lease()).number(id);
     CompletableFuture<Void> result = link.propose(command).thenAccept(output -> {});
-    var unused =
+    var _ =
         result.exceptionally(failure -> {
           link.environment().execute(renewSoon);
           return null;
@@ -248,7 +248,7 @@ final class Claims {
   void reconcile(Map<Long, Long> inGroup, long mark) {
     inGroup.forEach((id, token) -> {
       if (!sent.containsKey(id)) {
-        var unused = release(id);
+        var _ = release(id);
       } else if (token != 0) {
         granted(id, token);
       }

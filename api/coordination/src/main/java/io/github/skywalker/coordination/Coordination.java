@@ -236,7 +236,7 @@ public final class Coordination implements AutoCloseable {
     } catch (InterruptedException
         | IllegalStateException ended) { // The latter: on a thread of the library.
       wait.cancel(false);
-      var unused = wait.thenAccept(giveBack); // The grant may have come first.
+      var _ = wait.thenAccept(giveBack); // The grant may have come first.
       throw ended;
     }
   }

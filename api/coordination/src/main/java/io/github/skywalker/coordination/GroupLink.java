@@ -53,7 +53,7 @@ record GroupLink(GroupHandle group, Environment environment) {
 
   /** Passes the outcome of a call to the loop. */
   <T> void then(CompletableFuture<T> call, Consumer<T> success, Consumer<Throwable> failure) {
-    var unused =
+    var _ =
         call.whenComplete((result, problem) ->
             environment.execute(() -> {
               if (problem == null) {
@@ -66,7 +66,7 @@ record GroupLink(GroupHandle group, Environment environment) {
 
   /** Passes the outcome of a call to a future of the application, whose dependents may block. */
   <T> void deliver(CompletableFuture<T> call, CompletableFuture<T> result) {
-    var unused =
+    var _ =
         call.whenComplete((value, problem) ->
             environment.callBack(() -> {
               if (problem == null) {

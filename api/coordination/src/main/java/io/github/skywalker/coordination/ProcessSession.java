@@ -318,7 +318,7 @@ final class ProcessSession {
               }
               answer.run();
             });
-    var unused = closed.thenRun(limit::cancel).thenRun(answer);
+    var _ = closed.thenRun(limit::cancel).thenRun(answer);
   }
 
   /** The lease is renewed until all work under its holds has ended. Rule Y3. */
@@ -333,7 +333,7 @@ final class ProcessSession {
       suspension.handOverEachAfterItsWork(caller);
     }
     watches.stream().filter(watch -> !allows(watch)).forEach(Watch::close);
-    var unused = claims.stop(ProcessSession::closedException).thenRun(this::endLease);
+    var _ = claims.stop(ProcessSession::closedException).thenRun(this::endLease);
   }
 
   private void stopRenewals() {
@@ -354,7 +354,7 @@ final class ProcessSession {
     }
     Environment.Timer limit =
         environment.schedule(Math.min(leaseNanos, Hold.RELEASE_NANOS), () -> closed.complete(null));
-    var unused = closed.thenRun(limit::cancel);
+    var _ = closed.thenRun(limit::cancel);
     proposeEnd();
   }
 

@@ -71,7 +71,7 @@ class LockTest extends ThreeNodes {
       a.lock("lock " + i);
       a.coordination.campaign("election " + i);
       await(a.map.put("key " + i, "", Expiry.WITH_LEASE));
-      var unused = enqueue(a, LONG);
+      var _ = enqueue(a, LONG);
     }
     a.sent.clear();
     VirtualBed.pass(LEASE.multipliedBy(4));

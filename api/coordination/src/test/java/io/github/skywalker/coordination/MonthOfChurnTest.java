@@ -236,7 +236,7 @@ class MonthOfChurnTest {
       TestProcess process =
           new TestProcess(
               client.handle("locks"), name, CoordinationOptions.DEFAULT.withLease(TIMEOUT));
-      var unused = process.lock(name);
+      var _ = process.lock(name);
       create(name, TYPE);
       // This subscription ends with its client, and the next one is closed before.
       await(client.feeds().group(lasting).listen(event -> {}).started());

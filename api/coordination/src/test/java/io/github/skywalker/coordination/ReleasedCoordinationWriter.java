@@ -80,11 +80,11 @@ final class ReleasedCoordinationWriter {
   private static void write(
       String name, GroupHandle group, Coordination holder, Coordination waiter) throws Exception {
     holder.lock(name + "/released", LEASE).release().join();
-    var unusedHold = holder.lock(name, LEASE);
-    var unusedWait = waiter.lockAsync(name, EXPIRY);
+    var _ = holder.lock(name, LEASE);
+    var _ = waiter.lockAsync(name, EXPIRY);
     Candidacy candidacy = holder.campaign(name);
     ReleasedNodes.await(() -> candidacy.leadership().isPresent());
-    var unusedCandidacy = waiter.campaign(name);
+    var _ = waiter.campaign(name);
     ReleasedNodes.await(
         () -> Coordination.holders(group).join().stream().allMatch(each -> each.waiting() == 1));
 

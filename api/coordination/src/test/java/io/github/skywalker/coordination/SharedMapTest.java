@@ -70,7 +70,7 @@ class SharedMapTest extends ThreeNodes {
     await(a.map.put("of a, then of b", "", Expiry.WITH_LEASE));
     await(b.map.put("of a, then of b", "", Expiry.WITH_LEASE));
     a.coordination.onNewLease(() -> {
-      var unused = a.map.put("of a", "again", Expiry.WITH_LEASE);
+      var _ = a.map.put("of a", "again", Expiry.WITH_LEASE);
     });
     VirtualBed.pass(Duration.ofMillis(900));
     assertEquals(4, keys(c.map, "").size());

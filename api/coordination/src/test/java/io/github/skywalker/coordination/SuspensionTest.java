@@ -64,7 +64,7 @@ class SuspensionTest extends ThreeNodes {
   @ParameterizedTest
   @ValueSource(strings = {"nothing", "resume", "close", "close in the grace period"})
   void workBeyondTheGracePeriodHasNoSuccessorUntilItEnds(String next) {
-    var unused =
+    var _ =
         a.coordination.suspend(next.endsWith("period") ? LONG : Duration.ZERO, () -> isIdle);
     VirtualBed.pass(Duration.ofMillis(100));
     if (next.equals("resume")) {
@@ -93,7 +93,7 @@ class SuspensionTest extends ThreeNodes {
   void theRenewalsForWorkThatHangsEndWithTheNode() {
     TestProcess c = new TestProcess(cluster.node(2).group(GROUP), "c", OPTIONS);
     c.lock("stock");
-    var unused = c.coordination.suspend(Duration.ZERO, () -> true);
+    var _ = c.coordination.suspend(Duration.ZERO, () -> true);
     await(c.coordination.closeAsync());
     cluster.stop(2);
     long stoppedAt = now();

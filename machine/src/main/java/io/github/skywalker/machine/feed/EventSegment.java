@@ -179,7 +179,7 @@ final class EventSegment {
         && writtenBlocks == saved.size()
         && files.disk().link(requireNonNull(file), target)) {
       for (int i = 0; i < saved.size() && !isVerified; i++) {
-        var unused = read(files, saved.get(i));
+        var _ = read(files, saved.get(i));
       }
       isVerified = true;
       return true;

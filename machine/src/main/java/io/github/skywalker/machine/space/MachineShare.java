@@ -41,7 +41,7 @@ public final class MachineShare {
 
   /** Sets the free space that a node has given to other uses. */
   public void withhold(Object node, long bytes) {
-    var unused = bytes == 0 ? withheld.remove(node) : withheld.put(node, bytes);
+    var _ = bytes == 0 ? withheld.remove(node) : withheld.put(node, bytes);
   }
 
   /** Adds the budget of a node. */

@@ -221,7 +221,7 @@ public final class Client implements GroupAccess, AutoCloseable {
           .thenRunAsync(destinations::close, loop)
           .join();
       loop.close();
-      var unused = callbacks.close(CLOSE_NANOS);
+      var _ = callbacks.close(CLOSE_NANOS);
     }
   }
 

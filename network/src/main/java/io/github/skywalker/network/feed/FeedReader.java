@@ -133,7 +133,7 @@ final class FeedReader {
       Consumer<T> then,
       BiConsumer<Reason, String> refused,
       Runnable mayWorkLater) {
-    var unused =
+    var _ =
         call.whenComplete((answer, failure) ->
             onLoop(() -> {
               if (failure == null) {

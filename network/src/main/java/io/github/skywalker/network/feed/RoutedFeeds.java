@@ -100,7 +100,7 @@ public final class RoutedFeeds implements Feeds {
       readers.put(queue, reader);
       onLoop(reader::start);
     }
-    var unused = queue.ended.whenComplete((nothing, failure) -> forget(queue));
+    var _ = queue.ended.whenComplete((nothing, failure) -> forget(queue));
     if (refusal != null) {
       abort(queue, refusal);
     }

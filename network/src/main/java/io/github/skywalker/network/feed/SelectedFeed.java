@@ -86,7 +86,7 @@ class SelectedFeed implements Feed {
   public void subscribe(Flow.Subscriber<? super FeedEvent> subscriber) {
     SubscriberQueue queue =
         new SubscriberQueue(requireNonNull(subscriber, "subscriber")::onNext, executor);
-    var unused =
+    var _ =
         queue.ended.whenComplete((nothing, failure) -> {
           try {
             if (failure != null) {
@@ -105,7 +105,7 @@ class SelectedFeed implements Feed {
     SubscriberQueue queue = new SubscriberQueue(requireNonNull(listener, "listener"), executor);
     CompletableFuture<Void> started = new CompletableFuture<>();
     AtomicBoolean isEndObserved = new AtomicBoolean();
-    var unused =
+    var _ =
         queue.ended.whenComplete((nothing, failure) -> {
           if (failure instanceof FeedException end) {
             // A program that handles the end may be waiting for the creation of the group.

@@ -194,7 +194,7 @@ public final class ClientDestinations implements Destinations<Address> {
     for (int left = all.size(); left > 0 && !isClosed; left--) {
       Address next = all.get(Math.floorMod(searches++, all.size()));
       if (!connections.containsKey(next) && nodes.mayTry(next)) {
-        var unused = connectionTo(next);
+        var _ = connectionTo(next);
         return;
       }
     }
@@ -239,7 +239,7 @@ public final class ClientDestinations implements Destinations<Address> {
       return address;
     }
     if (nodes.mayTry(address)) { // Requests go there only when a connection works again.
-      var unused = connectionTo(address);
+      var _ = connectionTo(address);
     }
     return null;
   }

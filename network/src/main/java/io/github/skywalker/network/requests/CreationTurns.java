@@ -65,7 +65,7 @@ public final class CreationTurns {
 
   private void send(Turn turn) {
     long answersBefore = answers();
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(turn.send)
             .thenCompose(Supplier::get)
             .whenComplete((id, failure) -> {

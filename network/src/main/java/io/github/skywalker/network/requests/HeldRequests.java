@@ -210,7 +210,7 @@ final class HeldRequests {
       waiting.lookups.add(deadline);
       long upTo = added;
       long nanos = Math.max(LEAST_TIMEOUT_NANOS, deadline - clock.nanos());
-      var unused =
+      var _ =
           routers
               .apply(Catalog.GROUP)
               .countShards(name, nanos)
@@ -388,7 +388,7 @@ final class HeldRequests {
       isCatchingUp = true;
       upTo = added;
     }
-    var unused = groups.catchUp().whenCompleteAsync((done, why) -> caughtUp(upTo, why), loop);
+    var _ = groups.catchUp().whenCompleteAsync((done, why) -> caughtUp(upTo, why), loop);
   }
 
   private synchronized void caughtUp(long upTo, @Nullable Throwable failure) {

@@ -151,7 +151,7 @@ final class QueryRun<T> {
       end(i, output);
     }
     if (hasEnded()) {
-      var unused = attempts.succeeded(from, result.better(), now);
+      var _ = attempts.succeeded(from, result.better(), now);
     }
     return true;
   }

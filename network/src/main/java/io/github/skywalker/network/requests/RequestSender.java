@@ -161,7 +161,7 @@ public final class RequestSender {
       return routerOf(key).awaitRoom(key);
     }
     CompletableFuture<Void> room = newFuture(group);
-    var unused = before.thenCompose(left -> awaitRoom(group)).thenAccept(room::complete);
+    var _ = before.thenCompose(left -> awaitRoom(group)).thenAccept(room::complete);
     return room;
   }
 

@@ -367,7 +367,7 @@ final class Session<T> {
 
   private void opened(T from, SessionReply reply, long now) {
     if (phase != Phase.OPEN) {
-      var unused = attempts.succeeded(from, reply.better(), now);
+      var _ = attempts.succeeded(from, reply.better(), now);
       attempts.end();
       enter(Phase.OPEN, reply.number());
       group = reply.group();

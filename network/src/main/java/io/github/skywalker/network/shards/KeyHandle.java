@@ -140,7 +140,7 @@ final class KeyHandle extends RoutedHandle {
   /** Returns a future of this handle that ends like another one. */
   private <T extends @Nullable Object> CompletableFuture<T> pass(CompletableFuture<T> from) {
     CompletableFuture<T> to = newFuture();
-    var unused =
+    var _ =
         from.whenComplete((value, failure) -> {
           if (failure == null) {
             to.complete(value);

@@ -95,7 +95,7 @@ final class ClientDestinationsTest {
 
     byte[] value = {7};
     client.router().propose(GROUP, value, ProposeOptions.DEFAULT, TIMEOUT, result -> value[0] = 9);
-    var unused = client.router().close("closed");
+    var _ = client.router().close("closed");
     loop.run();
 
     assertEquals(9, value[0]);

@@ -146,10 +146,10 @@ final class RequestRouterTest {
   void queriesThatWaitForAMajorityDelayNoOthersAndEndInTime() {
     List<CompletableFuture<byte[]>> waiting = ask(1_000, new byte[0]);
     destinations.takeSent();
-    var unused =
+    var _ =
         router.query(
             GROUP, OptionalInt.empty(), new byte[0], ReadConsistency.LOCAL, TIMEOUT, () -> {});
-    unused =
+    var _ =
         router.query(
             GroupKey.of("b"),
             OptionalInt.empty(),
@@ -165,7 +165,7 @@ final class RequestRouterTest {
   @Test
   void closingEndsTheQueriesThatWereNotSent() {
     List<CompletableFuture<byte[]>> waiting = ask(1_000, new byte[0]);
-    var unused = router.close("closed");
+    var _ = router.close("closed");
     loop.run();
     assertTrue(waiting.stream().allMatch(CompletableFuture::isCompletedExceptionally));
   }
@@ -252,8 +252,8 @@ final class RequestRouterTest {
         new RequestSender(KnownGroups.NONE, id -> router, loop, loop, refusal -> {});
     GroupHandle group = new Handles(sender, null, null, null, TIMEOUT, false).group(GROUP.name());
     for (int i = 0; i < 50; i++) {
-      var unused = group.propose(new byte[1], ProposeOptions.DEFAULT);
-      unused = group.propose(new byte[1]);
+      var _ = group.propose(new byte[1], ProposeOptions.DEFAULT);
+      var _ = group.propose(new byte[1]);
     }
 
     List<GroupRequest> sent = destinations.takeSent();

@@ -179,7 +179,7 @@ final class RequestSenderTest {
             loop,
             refusal -> {});
 
-    var unused = watched.newFuture(BY_NAME);
+    var _ = watched.newFuture(BY_NAME);
 
     assertEquals(List.of(ID), asked);
   }
@@ -218,7 +218,7 @@ final class RequestSenderTest {
     propose(BY_ID, BY_NAME);
 
     sender.close("closed");
-    var unused = router.close("closed");
+    var _ = router.close("closed");
     loop.run();
 
     assertEquals(List.of("1 UNAVAILABLE", "2 UNAVAILABLE"), results);
@@ -270,7 +270,7 @@ final class RequestSenderTest {
     CompletableFuture<Void> room = sender.awaitRoom(BY_NAME);
 
     sender.close("closed");
-    var unused = router.close("closed");
+    var _ = router.close("closed");
     loop.run();
     propose(BY_NAME);
 

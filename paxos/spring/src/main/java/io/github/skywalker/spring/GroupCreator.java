@@ -51,7 +51,7 @@ final class GroupCreator implements AutoCloseable {
     if (isClosed) {
       return;
     }
-    var unused =
+    var _ =
         groups
             .group(name)
             .create(type, replicas)

@@ -59,7 +59,7 @@ record HealthReport(Status status, Map<String, ?> details) {
 
   static HealthReport readinessOfClient(GroupHandle coordination) {
     try {
-      var unused = Coordination.holders(coordination.withTimeout(CLIENT_TIMEOUT)).join();
+      var _ = Coordination.holders(coordination.withTimeout(CLIENT_TIMEOUT)).join();
       return new HealthReport(Status.UP, Map.of());
     } catch (CompletionException failed) {
       return new HealthReport(

@@ -142,7 +142,7 @@ final class MapLockProvider implements ExtensibleLockProvider, AutoCloseable {
     protected void doUnlock() {
       Instant end = lockConfiguration.getLockAtLeastUntil();
       try {
-        var unused = keepUntil(end).join();
+        var _ = keepUntil(end).join();
       } catch (CompletionException failed) {
         log.warn("The lock {} is freed later: {}", key, String.valueOf(failed.getCause()));
         freeInBackground(end);
@@ -187,7 +187,7 @@ final class MapLockProvider implements ExtensibleLockProvider, AutoCloseable {
      */
     private void freeInBackground(Instant end) {
       // Writes keep their order. So after this one, no earlier write is still on its way.
-      var unused =
+      var _ =
           map.compareAndDelete(key, NO_VERSION)
               .thenCompose(isDeleted -> keepUntil(end))
               .whenComplete((wasHeld, failure) -> {

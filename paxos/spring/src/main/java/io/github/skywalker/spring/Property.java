@@ -51,7 +51,7 @@ final class Property {
   /** Calls a setter, unless the property is missing. */
   static <T> void set(String name, @Nullable T value, Consumer<T> setter) {
     if (value != null) {
-      var unused =
+      var _ =
           parse(
               name,
               value,

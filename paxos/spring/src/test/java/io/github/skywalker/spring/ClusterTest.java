@@ -184,7 +184,7 @@ class ClusterTest {
     assertEquals(Status.UP, health(nodes.get(2), "readiness"), "it has chosen its members");
     assertNull(nodes.get(2).getBean(HealthEndpoint.class).healthForPath("readiness", "skywalker"));
 
-    var unused = node.getBean(Node.class).control().catalog().foundCluster().get(60, SECONDS);
+    var _ = node.getBean(Node.class).control().catalog().foundCluster().get(60, SECONDS);
     awaitReadiness(node, Status.UP);
     awaitReadiness(client, Status.UP);
     HttpRequest probe =

@@ -86,7 +86,7 @@ final class BackupReader {
           SavedGroup.inBackup(directory, each.id(), each.instance(), each.checksum());
       ValueConverter converter = group.converter();
       for (long instance = group.firstValue(); instance <= group.upTo(); instance++) {
-        var unused = converter.convert(instance, group.values().read(instance));
+        var _ = converter.convert(instance, group.values().read(instance));
       }
       highestBoot = Math.max(highestBoot, converter.highestBoot());
       groups.add(group);

@@ -171,7 +171,7 @@ public final class ClusterBackup {
    */
   public BackupManifest writeTo(Path directory) throws IOException {
     if (base != null) {
-      var unused = BackupManifest.read(base);
+      var _ = BackupManifest.read(base);
     }
     if (!Files.exists(directory.resolve(BackupManifest.FILE))) {
       return writeNew(directory);

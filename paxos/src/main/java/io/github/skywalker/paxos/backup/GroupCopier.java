@@ -169,7 +169,7 @@ final class GroupCopier {
     try {
       staged.write(0, 0, manifest);
       while (!staged.isPlanned()) {
-        var unused = copyPiece(group, instance, staged);
+        var _ = copyPiece(group, instance, staged);
       }
       target.requireSpace(staged.lackedBytes());
       do {
@@ -214,7 +214,7 @@ final class GroupCopier {
 
   /** Makes the node keep the log after a checkpoint for {@link CheckpointWithLog#KEPT_TIME}. */
   void keepLog(Taken taken) throws IOException {
-    var unused = read(taken.group(), taken.instance(), ClusterControl.LOG_FILE, 0, 0);
+    var _ = read(taken.group(), taken.instance(), ClusterControl.LOG_FILE, 0, 0);
   }
 
   /** Returns a piece without values, which tells the present end of the log. */

@@ -96,7 +96,7 @@ public final class GroupImport {
       }
       states.add(new ImportedState(channel, managed(shard, type, replicas), own));
     }
-    var unused =
+    var _ =
         create(
             managed(names.get(0), type, replicas).toBuilder().setHasShards(true).build(), states);
   }
@@ -110,7 +110,7 @@ public final class GroupImport {
    */
   public void createStaticGroup(int group) throws IOException {
     ImportStep named = ImportStep.newBuilder().setGroup(group).build();
-    var unused = create(named, List.of(new ImportedState(channel, named, directory)));
+    var _ = create(named, List.of(new ImportedState(channel, named, directory)));
   }
 
   private static ImportStep managed(String name, String type, int replicas) {

@@ -252,7 +252,7 @@ final class LogAlignment {
       if (end.getValue() > tail.base()) {
         backup.replace(tail.attach(end.getValue()));
       } else if (tail.hasMessages() && !backup.has(end.getKey())) {
-        var unused = backup.copy(new Taken(end.getKey(), 0, GroupCopier.now()), () -> {});
+        var _ = backup.copy(new Taken(end.getKey(), 0, GroupCopier.now()), () -> {});
       }
     }
   }

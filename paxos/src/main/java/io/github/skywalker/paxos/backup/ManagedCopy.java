@@ -83,7 +83,7 @@ final class ManagedCopy {
       for (int group : missing) {
         try {
           copier.announce(all, copied.size());
-          var unused = copy(copier.take(group), this::keepLogs);
+          var _ = copy(copier.take(group), this::keepLogs);
         } catch (UnreadableException failed) {
           omitted.put(group, describe(group) + ": " + failed.getMessage());
         }

@@ -278,7 +278,7 @@ public final class GroupShutdown {
    */
   public CompletableFuture<Void> drop() {
     loop.execute(() -> {
-      var unused = dropNow();
+      var _ = dropNow();
     });
     return removed();
   }
@@ -304,7 +304,7 @@ public final class GroupShutdown {
 
   /** Deletes the checkpoints of the group. Called when its removal is on disk. */
   private void dropped() {
-    var unused =
+    var _ =
         endMachines()
             .thenRun(() -> { // Until then, a machine may be loading a checkpoint.
               comparison.forget(parts.id());

@@ -38,7 +38,7 @@ public final class HeartbeatState {
   public void heardFounders(GroupView own, int peer, int founders) {
     if (own.hasOtherFounders(founders) != isStranger(peer)) {
       Set<Integer> changedPeers = new TreeSet<>(strangers);
-      var unused = changedPeers.add(peer) || changedPeers.remove(peer);
+      var _ = changedPeers.add(peer) || changedPeers.remove(peer);
       strangers = changedPeers;
     }
   }

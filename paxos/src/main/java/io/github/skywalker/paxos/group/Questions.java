@@ -25,7 +25,7 @@ record Questions(GroupContext context, Applier applier) {
 
   /** See {@link GroupReads#questions}. */
   Function<byte[], Reading<byte[]>> to(OptionalInt machineId) {
-    var unused = machineToAsk(machineId);
+    var _ = machineToAsk(machineId);
     // The machine is looked up again on the apply loop, since a skip may replace it meanwhile.
     return question -> ask(machineToAsk(machineId), question);
   }

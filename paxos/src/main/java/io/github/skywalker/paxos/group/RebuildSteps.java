@@ -89,7 +89,7 @@ final class RebuildSteps {
   /* The disk. */
 
   void preserve(long ticket) {
-    var unused =
+    var _ =
         checkpoints
             .takeIfPossible()
             .whenComplete((instance, failure) -> {
@@ -377,7 +377,7 @@ final class RebuildSteps {
 
     /** Runs a part when no call of the machines runs. They stay open until the task is done. */
     void withMachines(Executor loop, Part part) {
-      var unused =
+      var _ =
           shutdown.reloadMachines(() -> {
             run(loop, ifAwaited(part));
             return done;

@@ -283,7 +283,7 @@ public final class ReplicaSurvey {
   /** Runs a task at {@link #end}. */
   void whenEnded(Runnable task) {
     ended = ended == null ? new CompletableFuture<>() : ended;
-    var unused = ended.thenRun(task);
+    var _ = ended.thenRun(task);
   }
 
   /* Messages. */

@@ -108,7 +108,7 @@ final class StoredStateCheck {
   /** Begins a linearizable read, which sees every instance that any machine has executed before. */
   void start() {
     GroupContext context = parts.context();
-    var unused =
+    var _ =
         parts
             .reads()
             .libraryRead(TIMEOUT, this::compare)

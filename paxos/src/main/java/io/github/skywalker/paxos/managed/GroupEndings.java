@@ -297,7 +297,7 @@ final class GroupEndings {
   private CompletableFuture<Void> awaitDeletion(String name, List<EndedGroup> groups) {
     return forAll(groups, group -> awaitEnd(group, this::isGivenUp))
         .whenComplete((ended, failure) -> {
-          var unused = failure == null ? unconfirmed.remove(name) : unconfirmed.put(name, groups);
+          var _ = failure == null ? unconfirmed.remove(name) : unconfirmed.put(name, groups);
         });
   }
 
@@ -421,7 +421,7 @@ final class GroupEndings {
     }
 
     void look() {
-      var unused =
+      var _ =
           surveys
               .of(List.of(group.surveyed(view.runningIds())))
               .whenComplete((seen, failure) -> {

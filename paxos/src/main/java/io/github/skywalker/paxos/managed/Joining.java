@@ -353,7 +353,7 @@ final class Joining {
     }
     if (!isResolving && (cluster.card() != null || !isAsking)) {
       isResolving = true;
-      var unused = addresses.find().thenAccept(this::call);
+      var _ = addresses.find().thenAccept(this::call);
     }
     loop.at(clock.nanos() + periodNanos(), this::call);
   }
@@ -380,7 +380,7 @@ final class Joining {
       return;
     }
     openCalls.add(address);
-    var unused =
+    var _ =
         network
             .visit(address, card())
             .whenCompleteAsync((card, failure) -> openCalls.remove(address), loop)
@@ -409,7 +409,7 @@ final class Joining {
     CompletableFuture<?>[] visits =
         present.stream().map(round::ask).toArray(CompletableFuture<?>[]::new);
     RunLoop.Timer early = loop.at(clock.nanos() + CHOICE_NANOS, round::chooseEarly);
-    var unused =
+    var _ =
         CompletableFuture.allOf(visits)
             .thenRunAsync(
                 () -> {
@@ -478,7 +478,7 @@ final class Joining {
 
     void chooseEarly() {
       if (!ofClusters.isEmpty()) {
-        var unused = choose();
+        var _ = choose();
       }
     }
 

@@ -260,7 +260,7 @@ final class ManagementLoop {
       return;
     }
     phase = Phase.CATCHING_UP;
-    var unused =
+    var _ =
         catalog
             .reads()
             .libraryBarrier(catchUpTime)

@@ -426,7 +426,7 @@ public final class GroupRegistry {
       return failed(Status.INVALID_NODE, notOpen(group));
     }
     CompletableFuture<Void> done = new CompletableFuture<>();
-    var unused =
+    var _ =
         found
             .shutdown()
             .drop()

@@ -29,7 +29,7 @@ final class IdleHints {
             && !group.isWitness()
             && group.view().participation() == Participation.VOTES
             && group.status().roles().hasWitness();
-    var unused = isDue ? behind.put(group, Phase.ACTIVE) : behind.remove(group);
+    var _ = isDue ? behind.put(group, Phase.ACTIVE) : behind.remove(group);
   }
 
   /** Called after each heartbeat. */

@@ -286,8 +286,8 @@ public final class ManagedRegistry implements HostedGroups {
       return closing.getOrDefault(id, CompletableFuture.completedFuture(null));
     }
     registry.stored().add(id);
-    var unused = registry.forget(group);
-    var unusedToo =
+    var _ = registry.forget(group);
+    var _ =
         group
             .shutdown()
             .close("the replica was replaced")

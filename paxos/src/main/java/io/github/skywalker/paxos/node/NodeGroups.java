@@ -226,7 +226,7 @@ public final class NodeGroups {
   private void start() throws IOException {
     new LogWatch(resources, open.values(), space, witnessLog).start();
     // Rule D7. A group that is being opened notices the failure at its first write.
-    var unused =
+    var _ =
         resources
             .written()
             .failure()

@@ -122,7 +122,7 @@ public final class NodePeers {
     this.admission = new PeerAdmission(resources, exclusion, grants, cluster);
     this.router = new MessageRouter(resources.observer());
     for (GroupOptions group : options.groups()) { // Before a peer learns the format.
-      var unused = storage.chooseFormat(group, resources.nodeId());
+      var _ = storage.chooseFormat(group, resources.nodeId());
     }
     this.network =
         resources.address().open(storage.directory().dataId(), storage.boot(), admission, router);

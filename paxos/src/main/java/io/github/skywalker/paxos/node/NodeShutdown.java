@@ -166,7 +166,7 @@ public final class NodeShutdown {
       return !late.isDone() || haveRemainingEnded(timeoutNanos);
     }
     long end = resources.clock().nanos() + timeoutNanos;
-    var unused = closeStages();
+    var _ = closeStages();
     boolean inTime = isStoppedBefore(end);
     if (!inTime) {
       goOnWithoutApplication();
@@ -199,7 +199,7 @@ public final class NodeShutdown {
       if (resources.clock().nanos() - end >= 0 || StuckThreads.isExiting(loops.threadPrefix())) {
         return false;
       }
-      var unused = loops.awaitUninterruptibly(new CompletableFuture<>(), CHECK_NANOS);
+      var _ = loops.awaitUninterruptibly(new CompletableFuture<>(), CHECK_NANOS);
     }
     return true;
   }
@@ -216,7 +216,7 @@ public final class NodeShutdown {
 
   private void goOnWithoutApplication() {
     groups.forEach(group -> group.shutdown().abandonMachines());
-    var unused = resources.machines().endAll(); // Also if the log does not close.
+    var _ = resources.machines().endAll(); // Also if the log does not close.
     late.complete(null);
     log.error(
         "Node {} closes although code of the application has not returned:{}",

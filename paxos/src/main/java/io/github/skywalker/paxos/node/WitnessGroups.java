@@ -114,7 +114,7 @@ final class WitnessGroups {
         .loops()
         .ofOpening(id)
         .execute(() -> {
-          var unused =
+          var _ =
               registry
                   .open(group, () -> openNew(group), open -> {})
                   .exceptionally(failed -> {

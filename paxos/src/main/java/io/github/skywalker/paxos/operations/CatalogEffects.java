@@ -60,7 +60,7 @@ final class CatalogEffects {
   }
 
   static CompletableFuture<List<Row>> createShards(Node node, Request request) {
-    var unused = joinedCatalog(node);
+    var _ = joinedCatalog(node);
     String name = request.text(Parameter.SHARDS_NAME);
     int count = request.number(Parameter.COUNT);
     return node.shards(name)

@@ -50,7 +50,7 @@ public record Parameter(
           Kind.TEXT,
           false,
           word -> {
-            var unused = Member.parse(word);
+            var _ = Member.parse(word);
           });
 
   /** A node of a managed cluster. */
@@ -138,7 +138,7 @@ public record Parameter(
         false,
         word -> {
           if (word.contains(":")) {
-            var unused = Address.parse(word);
+            var _ = Address.parse(word);
           } else {
             number(name, "the id of a node, or its host:port", 1).check.accept(word);
           }

@@ -90,7 +90,7 @@ public final class BackgroundWork {
   /** Blocks until a job may begin its next piece. */
   public void await(BackgroundJob job, Loops loops) {
     for (long wait = waitNanos(job); wait > 0; wait = waitNanos(job)) {
-      var unused = loops.awaitUninterruptibly(ended, wait);
+      var _ = loops.awaitUninterruptibly(ended, wait);
     }
   }
 

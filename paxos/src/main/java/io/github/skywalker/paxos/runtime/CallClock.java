@@ -52,7 +52,7 @@ public final class CallClock {
       Duration time, CompletableFuture<T> future, T value) {
     if (!future.isDone()) {
       RunLoop.Timer timer = loop.at(nanos() + time.toNanos(), () -> future.complete(value));
-      var unused = future.whenComplete((result, failure) -> timer.cancel());
+      var _ = future.whenComplete((result, failure) -> timer.cancel());
     }
     return future;
   }
@@ -65,7 +65,7 @@ public final class CallClock {
   /** Blocks the calling thread, which must not belong to the node. */
   public void sleep(long nanos) throws InterruptedException {
     if (nanos > 0) {
-      var unused = world.await(new CompletableFuture<Void>(), nanos);
+      var _ = world.await(new CompletableFuture<Void>(), nanos);
     }
   }
 

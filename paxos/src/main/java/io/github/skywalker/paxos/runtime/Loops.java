@@ -329,7 +329,7 @@ public final class Loops implements AutoCloseable {
    */
   public <T extends @Nullable Object> CompletableFuture<T> report(CompletableFuture<T> result) {
     CompletableFuture<T> answer = new CompletableFuture<>();
-    var unused =
+    var _ =
         result.whenComplete((value, failure) -> {
           if (failure == null) {
             callbacks().execute(() -> answer.complete(value));

@@ -144,7 +144,7 @@ public final class MachineLife {
   public CompletableFuture<Void> beginOpening() {
     CompletableFuture<Void> done = new CompletableFuture<>();
     opened = done;
-    var unused = done.thenRun(() -> OPENED.compareAndSet(this, done, DONE)); // Frees the future.
+    var _ = done.thenRun(() -> OPENED.compareAndSet(this, done, DONE)); // Frees the future.
     return done;
   }
 
@@ -181,7 +181,7 @@ public final class MachineLife {
   public CompletableFuture<Void> end() {
     if (ENDING.compareAndSet(this, 0, 1)) {
       announceEnd();
-      var unused = opened.thenCompose(nothing -> stopUse.get()).thenRun(this::close);
+      var _ = opened.thenCompose(nothing -> stopUse.get()).thenRun(this::close);
     }
     return closed;
   }

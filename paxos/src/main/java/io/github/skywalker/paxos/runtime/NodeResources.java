@@ -149,7 +149,7 @@ public record NodeResources(
   /** Closes everything after a failed start, and waits for the end of the threads. */
   public void close() {
     address.close();
-    var unused = closeLog(); // By its writer, since open groups may have appended records.
+    var _ = closeLog(); // By its writer, since open groups may have appended records.
     loops.close();
     machines.closeAll();
     closeStorage();

@@ -115,7 +115,7 @@ public final class OlderCluster implements Admission, Network.Receiver {
     }
     String cluster = NodeCard.parseFrom(card).getClusterId();
     for (Address address : options.managed().orElseThrow().join()) {
-      var unused =
+      var _ =
           network
               .visit(address, NodeCard.getDefaultInstance())
               .thenAccept(answer -> {

@@ -43,7 +43,7 @@ public final class PacedQueue {
     this.work = work;
     this.maxBytesPerSecond = maxBytesPerSecond;
     this.freeAt = clock.nanos();
-    var unused = work.ended().thenRun(this::hurry);
+    var _ = work.ended().thenRun(this::hurry);
   }
 
   /** Returns an executor for the pieces of one job. */

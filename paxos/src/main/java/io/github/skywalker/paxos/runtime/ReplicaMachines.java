@@ -106,7 +106,7 @@ public final class ReplicaMachines implements MachineSource {
   @Override
   public List<StateMachine> machines() {
     for (StateMachine machine : present()) {
-      var unused = forCheckpoint(machine);
+      var _ = forCheckpoint(machine);
     }
     closeReplaced();
     return present();

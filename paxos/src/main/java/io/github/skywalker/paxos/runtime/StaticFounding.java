@@ -77,7 +77,7 @@ public final class StaticFounding {
     if (isAllowed()) {
       task.run();
     } else {
-      var unused = allowed.thenRun(task);
+      var _ = allowed.thenRun(task);
     }
   }
 }

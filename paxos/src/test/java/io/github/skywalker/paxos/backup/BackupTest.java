@@ -239,7 +239,7 @@ final class BackupTest {
     propose(former, "saved", 1);
     Path running = directory.resolve("running");
     List<Path> copies = new ArrayList<>();
-    var unused =
+    var _ =
         ClusterBackup.of(former.node(1))
             .onProgress(
                 progress -> copies.add(copy(running, directory.resolve("killed" + copies.size()))))
@@ -300,7 +300,7 @@ final class BackupTest {
       propose(former, "saved", 1);
       Path target = directory.resolve("running");
       ClusterBackup second = ClusterBackup.of(former.node(1));
-      var unused =
+      var _ =
           ClusterBackup.of(former.node(1))
               .onProgress(progress -> assertThrows(IOException.class, () -> second.writeTo(target)))
               .writeTo(target);

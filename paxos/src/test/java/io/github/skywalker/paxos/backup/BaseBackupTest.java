@@ -66,7 +66,7 @@ final class BaseBackupTest {
       BuiltInState state =
           new BuiltInState(Membership.founding(List.of(new Member(founder, "127.0.0.1", 1))));
       for (long each = 1; each <= instance; each++) {
-        var unused = state.execute(each, Value.NOOP);
+        var _ = state.execute(each, Value.NOOP);
       }
       return checkpoints.seal(instance, state.image().encode(), name -> true).instance();
     }

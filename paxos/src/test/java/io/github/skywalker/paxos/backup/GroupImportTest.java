@@ -152,7 +152,7 @@ class GroupImportTest extends ImportFixture {
       for (int steps = 1; ; steps++) {
         String name = "after-" + steps;
         try {
-          var unused = killedAfter(steps, cluster.node(0), state).createGroup(name, TYPE, 3);
+          var _ = killedAfter(steps, cluster.node(0), state).createGroup(name, TYPE, 3);
           assertTrue(steps > 8, steps + " steps");
           break;
         } catch (Killed expected) {

@@ -266,7 +266,7 @@ final class LongBackupTest {
   private void writeSteadily(RunLoop loop, List<String> groups, SlowCopyCluster target) {
     if (target.equals(cluster)) {
       for (String name : groups) {
-        var unused = target.client().group(name).propose(new byte[COMMAND_BYTES]);
+        var _ = target.client().group(name).propose(new byte[COMMAND_BYTES]);
       }
       loop.at(now() + 1_000_000_000, () -> writeSteadily(loop, groups, target));
     }

@@ -293,7 +293,7 @@ final class MessageBackupTest {
                 "failing",
                 () -> {
                   exchange(node, "failing", "target", "first");
-                  var unused = node.propose(failing, bytes("fail"));
+                  var _ = node.propose(failing, bytes("fail"));
                   Wait.seconds(30)
                       .until(
                           () -> LocalReplica.of(node, failing).report().haltReason().isPresent());
@@ -415,7 +415,7 @@ final class MessageBackupTest {
     start(1, "a");
     int failing = create("b", 1);
     exchange(node, "a", "b", "first");
-    var unused = node.propose(failing, bytes("fail"));
+    var _ = node.propose(failing, bytes("fail"));
     Wait.seconds(30).until(() -> LocalReplica.of(node, failing).report().haltReason().isPresent());
     tell(node, "a", "send b offered");
     catalog().deleteGroup("b").join();

@@ -121,7 +121,7 @@ class RepeatedImportTest extends ImportFixture {
     try (ManagedCluster cluster = managed(3)) {
       id = GroupImport.of(cluster.node(0), state).createGroup("a", TYPE, 3);
       add(cluster.node(0), id);
-      var unused = ClusterBackup.of(cluster.node(0)).writeTo(backup);
+      var _ = ClusterBackup.of(cluster.node(0)).writeTo(backup);
     }
     try (ManagedCluster restored = notStarted("restored")) {
       ManagedRestore restore =

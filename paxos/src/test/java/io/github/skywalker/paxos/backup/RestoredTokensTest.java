@@ -59,7 +59,7 @@ final class RestoredTokensTest {
     for (int i = 0; i < 20; i++) {
       assertEquals(Status.OK, propose(ProposeOptions.DEFAULT));
     }
-    var unused = node().control().local().checkpoint(group).join();
+    var _ = node().control().local().checkpoint(group).join();
     cluster.stop(0);
     cluster.startFirst(1);
     return token();

@@ -206,7 +206,7 @@ final class SkippedCommandTest {
 
   /** Lets the robust member execute the command, while no member can get its state. */
   private FailedCommand failOnTwoMembers() {
-    var unused = cluster.node(2).propose(group, bytes("bad"));
+    var _ = cluster.node(2).propose(group, bytes("bad"));
     return await(cluster.node(0), State.FAILED, State.FAILED, State.EXECUTED);
   }
 

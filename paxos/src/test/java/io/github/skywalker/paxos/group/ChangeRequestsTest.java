@@ -25,7 +25,7 @@ class ChangeRequestsTest {
     StepLoop loop = new StepLoop();
     List<Event> events = new ArrayList<>();
     GroupOptions options = GroupOptions.builder(1).machine(new TestCluster.Recorder()).build();
-    var unused =
+    var _ =
         new ChangeRequests(
                 new GroupContext(
                     2,

@@ -168,7 +168,7 @@ class GroupReadsTest {
   void aReadAboveTheBoundIsRefusedUntilAnotherIsAnswered() {
     var first = read();
     WaitingReads batch = asked();
-    var unused = List.of(read(), read());
+    var _ = List.of(read(), read());
     assertEquals(Status.OVERLOADED, failure(read()));
     assertEquals(Status.OVERLOADED, failure(reads.begin(ReadConsistency.LOCAL, null, null)));
     batch.indexFound(0);

@@ -139,7 +139,7 @@ final class CheckpointMistakes {
   /** Takes a checkpoint on each node, when that has all commands. */
   static Service checkpoint(Service service) {
     for (int place = 0; place < Service.NODES; place++) {
-      var unused = service.commandsAt(place);
+      var _ = service.commandsAt(place);
       service.node(place).control().local().checkpoint(service.id()).join();
     }
     return service;
@@ -149,7 +149,7 @@ final class CheckpointMistakes {
   private static String refusal(Service service) {
     String reason = "";
     for (int place = 0; place < Service.NODES; place++) {
-      var unused = service.commandsAt(place);
+      var _ = service.commandsAt(place);
       var taken = service.node(place).control().local().checkpoint(service.id());
       reason = assertThrows(CompletionException.class, taken::join).toString();
       service.awaitReady();
@@ -191,7 +191,7 @@ final class CheckpointMistakes {
     service.awaitReady();
     for (int place = 0; place < Service.NODES; place++) {
       Path directory = directoryOf(service, place);
-      var unused = service.commandsAt(place);
+      var _ = service.commandsAt(place);
       Wait.seconds(30).until(() -> !Files.exists(directory.resolve("unreadable")));
       assertTrue(Files.exists(directory.resolve("suspect/machine-1001/state")));
     }
@@ -220,13 +220,13 @@ final class CheckpointMistakes {
               service.start(
                   group -> group.machine(new Zipped(0)).checkpointInstances(10).keptInstances(0));
               service.write(60).awaitInHealth(UNREADABLE);
-              var unused = refusal(service);
+              var _ = refusal(service);
             }),
         Mistake.reported(
             "the restore of an object does not clear the old state",
             OTHER_DIGEST,
             service -> {
-              var unused = refusal(service.start(withoutFactory(Appending::new, 0)).write(5));
+              var _ = refusal(service.start(withoutFactory(Appending::new, 0)).write(5));
             }),
         Mistake.refused(
             "a backup is taken of an unreadable checkpoint",
@@ -311,10 +311,10 @@ final class CheckpointMistakes {
                       };
               service.start(withoutFactory(machines, 0)).write(2);
               Wait.seconds(30).until(() -> service.node(0).health().warnings().isEmpty());
-              var unused = refusal(service);
+              var _ = refusal(service);
               assertEquals(
                   List.of(), service.node(0).health().warnings(), "one failure is no warning");
-              unused = refusal(service.write(1));
+              var _ = refusal(service.write(1));
             }),
         changesLinkedFile("a machine links a file, and writes to it again", false),
         changesLinkedFile("a machine writes to a file that it has called immutable", true));
@@ -355,17 +355,17 @@ final class CheckpointMistakes {
             "a restore does not clear the old state",
             service -> {
               service.start(eager(Appending::new)).write(3);
-              var unused = service.commandsAt(2);
+              var _ = service.commandsAt(2);
               service.cluster.stop(2);
               service.write(3);
               for (int place = 0; place < 2; place++) {
-                unused = service.commandsAt(place);
+                var _ = service.commandsAt(place);
                 service.node(place).control().local().checkpoint(service.id()).join();
                 service.restart(place, eager(Appending::new)); // Drops the values in memory.
               }
               service.start(2, eager(Appending::new));
               service.awaitReady();
-              unused = service.commandsAt(2);
+              var _ = service.commandsAt(2);
               assertTrue(
                   LocalReplica.of(service.node(2), service.id()).report().checkpointInstance() > 0);
             }),

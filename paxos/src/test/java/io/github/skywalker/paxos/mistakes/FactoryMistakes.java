@@ -158,7 +158,7 @@ final class FactoryMistakes {
           for (int place = 0; place < Service.NODES; place++) {
             assertEquals(5, service.commandsAt(place).size());
           }
-          var unused = service.node(0).group("second").create(Service.TYPE, Service.NODES);
+          var _ = service.node(0).group("second").create(Service.TYPE, Service.NODES);
           service.awaitInHealth(SHARED);
           assertThrows(
               CompletionException.class, service.node(0).group("second").query(new byte[0])::join);
@@ -205,7 +205,7 @@ final class FactoryMistakes {
                 List<String> bean = new ArrayList<>();
                 return eager(() -> new Injected(bean));
               });
-              var unused = service.write(3).commandsAt(0);
+              var _ = service.write(3).commandsAt(0);
               var taken = service.node(0).control().local().checkpoint(service.id());
               service.write(3);
               taken.join();
@@ -217,7 +217,7 @@ final class FactoryMistakes {
                 List<String> bean = new ArrayList<>();
                 return eager(() -> new Counted(bean));
               });
-              var unused = service.write(3).commandsAt(0);
+              var _ = service.write(3).commandsAt(0);
               var taken = service.node(0).control().local().checkpoint(service.id());
               service.write(3);
               taken.join();
@@ -229,7 +229,7 @@ final class FactoryMistakes {
                 new WithoutDigest() {
                   @Override
                   public void restoreStream(DataInputStream in) throws IOException {
-                    var unused = split(in.readAllBytes());
+                    var _ = split(in.readAllBytes());
                   }
                 }),
         failsTrial(

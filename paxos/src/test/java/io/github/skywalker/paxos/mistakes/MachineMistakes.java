@@ -42,7 +42,7 @@ final class MachineMistakes {
 
     @Override
     public @Nullable Object execute(Execution execution) throws Exception {
-      var unused = super.execute(execution);
+      var _ = super.execute(execution);
       return amendment.after(notes, execution);
     }
   }
@@ -57,7 +57,7 @@ final class MachineMistakes {
 
     @Override
     public @Nullable Object execute(Execution execution) throws Exception {
-      var unused = super.execute(execution);
+      var _ = super.execute(execution);
       return output.putInt(0, notes.size()).array();
     }
   }

@@ -141,14 +141,14 @@ final class Service implements AutoCloseable {
 
   void awaitReady() {
     for (Node node : cluster.runningNodes()) {
-      var unused = Wait.seconds(120).until(node::health, Health::isReady);
+      var _ = Wait.seconds(120).until(node::health, Health::isReady);
     }
   }
 
   /** Waits until a new node has taken the place of a member. */
   void awaitReplicaAt(int place) {
     awaitReady();
-    var unused =
+    var _ =
         cluster.awaitSettled(
             place, layout -> ManagedCluster.replicasOn(layout, cluster.id(place)) == 1);
   }
@@ -168,7 +168,7 @@ final class Service implements AutoCloseable {
   }
 
   private void awaitHealth(Predicate<Health> ofOneNode) {
-    var unused =
+    var _ =
         Wait.seconds(60)
             .until(
                 () -> cluster.runningNodes().stream().map(Node::health).toList(),

@@ -85,7 +85,7 @@ final class SharingMistakes {
   }
 
   private static void createSecondGroup(Service service) {
-    var unused = service.node(0).group("second").create(Service.TYPE, Service.NODES);
+    var _ = service.node(0).group("second").create(Service.TYPE, Service.NODES);
   }
 
   static List<Mistake> all() {
@@ -119,7 +119,7 @@ final class SharingMistakes {
             TWICE,
             service -> {
               IntFunction<GroupType> releases = beans(Notes::new);
-              var unused = service.startEach(releases).write(3).commandsAt(1);
+              var _ = service.startEach(releases).write(3).commandsAt(1);
               service.restart(1, releases.apply(1));
             }),
         Mistake.reported(
@@ -140,7 +140,7 @@ final class SharingMistakes {
             TWICE,
             service -> {
               IntFunction<GroupType> releases = beans(WithoutCheckpoints::new);
-              var unused = service.startEach(releases).write(3).commandsAt(1);
+              var _ = service.startEach(releases).write(3).commandsAt(1);
               service.restart(1, releases.apply(1));
             }),
         Mistake.stops(

@@ -23,10 +23,10 @@ final class AwaitableFuture<T> extends CompletableFuture<T> {
       return source;
     }
     CompletableFuture<T> future = new AwaitableFuture<>(timeline);
-    var unusedResult =
+    var _ =
         source.handle((value, failure) ->
             failure == null ? future.complete(value) : future.completeExceptionally(failure));
-    var unusedCancel =
+    var _ =
         future.handle((value, failure) -> future.isCancelled() && source.cancel(false));
     return future;
   }

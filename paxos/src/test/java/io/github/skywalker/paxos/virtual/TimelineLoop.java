@@ -60,7 +60,7 @@ final class TimelineLoop implements RunLoop {
     timeline.note(name.hashCode());
     isRunning = true;
     startedAt = timeline.nanos();
-    var unused = timeline.takeWork();
+    var _ = timeline.takeWork();
     try {
       task.run();
     } catch (RuntimeException | Error fault) {

@@ -115,7 +115,7 @@ public final class VirtualBed implements TestBed {
   @Override
   public void closeTogether(Collection<Node> nodes) {
     for (Node node : nodes) {
-      var unused = shutdowns.get(node).begin();
+      var _ = shutdowns.get(node).begin();
     }
     nodes.forEach(Node::close);
   }

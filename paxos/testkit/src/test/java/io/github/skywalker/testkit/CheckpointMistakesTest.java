@@ -56,7 +56,7 @@ class CheckpointMistakesTest {
   }
 
   private static void run(Supplier<StateMachine> machines) {
-    var unused =
+    var _ =
         Simulation.run(
             1,
             SimulationOptions.builder(machines, random -> new byte[1])

@@ -276,7 +276,7 @@ class SimulationKitTest {
           public Object[] executeAll(List<Execution> executions) {
             Object[] outputs = new Object[executions.size()];
             for (int i = 0; i < outputs.length; i++) {
-              var unused = execute(executions.get(i));
+              var _ = execute(executions.get(i));
               outputs[i] = outputOf.apply(total);
             }
             return outputs;

@@ -127,7 +127,7 @@ public final class CheckpointCopies {
   /** Reads the file of a stopped node. Changes nothing. */
   static CheckpointCopies openReadOnly(Disk disk, Path dataDirectory) throws IOException {
     CheckpointCopies copies = none(disk, dataDirectory);
-    var unused = copies.load();
+    var _ = copies.load();
     return copies;
   }
 

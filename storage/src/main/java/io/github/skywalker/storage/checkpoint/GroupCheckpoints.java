@@ -121,7 +121,7 @@ public final class GroupCheckpoints {
   static GroupCheckpoints listed(Disk disk, Path dataDirectory, int group, CheckpointCopies copies)
       throws IOException {
     GroupCheckpoints opened = new GroupCheckpoints(disk, dataDirectory, group, copies);
-    var unused = opened.list();
+    var _ = opened.list();
     return opened;
   }
 

@@ -72,7 +72,7 @@ public final class SuspectState {
   /** Links the files into another directory, if there are any. */
   public void linkInto(Path parent) throws IOException {
     if (disk.kind(place()) == Disk.Kind.DIRECTORY) {
-      var unused = linkTree(place(), parent.resolve(DIRECTORY));
+      var _ = linkTree(place(), parent.resolve(DIRECTORY));
     }
   }
 

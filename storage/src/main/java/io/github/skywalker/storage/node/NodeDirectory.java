@@ -209,7 +209,7 @@ public final class NodeDirectory implements Closeable {
       return;
     }
     lock(disk, directory).close();
-    var unused = load(disk, directory, clusterName, nodeId, fresh);
+    var _ = load(disk, directory, clusterName, nodeId, fresh);
   }
 
   private static Closeable lock(Disk disk, Path directory) throws IOException {

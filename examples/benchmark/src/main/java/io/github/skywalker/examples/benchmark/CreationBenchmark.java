@@ -43,7 +43,7 @@ final class CreationBenchmark {
         IntStream.range(0, groups).mapToObj(this::createAndPropose).toList();
     CountDownLatch open = new CountDownLatch(groups);
     ids.forEach(id -> {
-      var unused = id.whenComplete((result, failure) -> open.countDown());
+      var _ = id.whenComplete((result, failure) -> open.countDown());
     });
     while (!open.await(1, TimeUnit.SECONDS)) { // Each call has a timeout.
       out.printf(

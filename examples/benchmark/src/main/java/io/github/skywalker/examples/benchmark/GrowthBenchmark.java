@@ -54,7 +54,7 @@ final class GrowthBenchmark {
       LoadTotals totals;
       double seconds;
       try {
-        var unused = observe("warm-up", warmup, generator);
+        var _ = observe("warm-up", warmup, generator);
         long begun = System.nanoTime();
         cluster.add();
         measured = observeMoves(generator);

@@ -125,7 +125,7 @@ final class IdleBenchmark {
     say("warming up for %d s", work.warmup().toSeconds());
     Waiting.sleep(work.warmup());
     for (RemoteNode endpoint : endpoints.values()) {
-      var unused = endpoint.take();
+      var _ = endpoint.take();
     }
     long begun = System.nanoTime();
     while (System.nanoTime() - begun < work.duration().toNanos()) {

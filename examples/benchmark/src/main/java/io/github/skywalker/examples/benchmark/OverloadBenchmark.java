@@ -170,7 +170,7 @@ final class OverloadBenchmark {
     long elections = elections();
     loads.forEach(OpenLoop::begin);
     int unavailable = watch(work.warmup());
-    var unused = take(loads);
+    var _ = take(loads);
     long begun = System.nanoTime();
     unavailable = Math.max(unavailable, watch(work.duration()));
     Measured all = take(loads);

@@ -131,7 +131,7 @@ final class Table {
     this.schedule = schedule;
     this.cases = cases;
     for (Case each : cases) {
-      var unused = workload(each, 1, data);
+      var _ = workload(each, 1, data);
     }
   }
 
@@ -159,7 +159,7 @@ final class Table {
       throw new IllegalArgumentException(
           "Two systems are named " + entrant.name() + "; give each its own name with NAME=");
     }
-    var unused =
+    var _ =
         WorkloadOptions.parse(
             entrant.options().stream().filter(word -> !word.equals(Worker.NO_LIMIT)).toList());
   }

@@ -126,7 +126,7 @@ final class YcsbRounds {
       progress.printf("%s: warming up for %s%n", system, Durations.show(warmup));
       for (int turn = 0; turn < warmup.dividedBy(duration); turn++) {
         Mix mix = List.of(Mix.values()).get(turn / layouts.size() % Mix.values().length);
-        var unused = cluster.run(layouts.get(turn % layouts.size()), mix, duration, window);
+        var _ = cluster.run(layouts.get(turn % layouts.size()), mix, duration, window);
       }
       Map<Mix, Map<String, List<Round>>> results = new EnumMap<>(Mix.class);
       for (int round = 1; round <= rounds; round++) {

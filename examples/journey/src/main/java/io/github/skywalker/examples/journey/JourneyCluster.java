@@ -140,7 +140,7 @@ final class JourneyCluster implements ClusterService {
     new CommandLine(command)
         .setOut(new PrintWriter(Writer.nullWriter()))
         .parseArgs("--dir=" + plan.data().resolve(TLS), "--cluster=" + name, "--node=" + nodes);
-    var unused = command.call();
+    var _ = command.call();
   }
 
   /** Returns the arguments that every node of a plan needs. */

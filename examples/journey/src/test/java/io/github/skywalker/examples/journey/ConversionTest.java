@@ -59,7 +59,7 @@ class ConversionTest {
         servers.join(4);
         Node first = servers.node(1);
         Conditions.await("the new server", () -> layout(first).nodes().size() == 4);
-        var unused = first.control().catalog().drain(1);
+        var _ = first.control().catalog().drain(1);
         Conditions.await(
             "the drain",
             () -> layout(first).groups().stream().noneMatch(group -> group.hasMember(1)));

@@ -85,7 +85,7 @@ class ProtectedServersTest {
 
   private static String call(int port, String password, String command) throws IOException {
     try (RawClient client = RawClient.local(port + Addresses.CLIENT_PORT_OFFSET)) {
-      var unused = client.call("AUTH default " + password);
+      var _ = client.call("AUTH default " + password);
       return client.call(command);
     }
   }

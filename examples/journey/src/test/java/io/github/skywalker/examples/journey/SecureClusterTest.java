@@ -64,7 +64,7 @@ class SecureClusterTest {
       newFilesAreUsed(cluster, files);
 
       cluster.kill(2); // After the restart, this node can only connect with the new files.
-      var unused = cluster.startNode(2);
+      var _ = cluster.startNode(2);
       try (Servers servers = cluster.servers()) {
         cluster.put(servers, "after");
         cluster.awaitCaughtUp(servers, 2);

@@ -36,7 +36,7 @@ final class Load {
   static Load onMap(Client client) {
     SharedMap map = Coordination.open(client.group("coordination"), "load").map();
     return new Load(number -> {
-      var unused = map.put("load/" + number, "value " + number).join();
+      var _ = map.put("load/" + number, "value " + number).join();
       for (int earlier : new int[] {1, Math.max(1, number - 1), (number + 1) / 2}) {
         assertEquals("value " + earlier, map.get("load/" + earlier).join().orElseThrow().value());
       }

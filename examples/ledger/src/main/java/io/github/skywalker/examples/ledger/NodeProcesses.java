@@ -69,7 +69,7 @@ final class NodeProcesses implements AutoCloseable {
       words.add("--manual-raise");
     }
     words.addAll(pages.words(node));
-    var unused = launcher.start(node, words, ended -> reportExit(node, ended));
+    var _ = launcher.start(node, words, ended -> reportExit(node, ended));
     System.out.println("Node " + node + " starts in zone " + zone + " at " + addressOf(node) + ".");
   }
 

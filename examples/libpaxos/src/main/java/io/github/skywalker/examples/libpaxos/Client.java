@@ -62,7 +62,7 @@ final class Client {
    */
   void run() throws InterruptedException {
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    var unused =
+    var _ =
         timer.scheduleAtFixedRate(
             () -> {
               report();

@@ -100,13 +100,13 @@ final class TestKitTest {
 
   @Test
   void replicasAgreeInMemory() {
-    var unused = run(1, SimulationOptions.builder(() -> new Jobs(), TestKitTest::anyCommand));
+    var _ = run(1, SimulationOptions.builder(() -> new Jobs(), TestKitTest::anyCommand));
   }
 
   @Test
   void replicasAgreeOnRocksDb() throws Exception {
     try (RocksEngine engine = RocksEngine.builder().build()) {
-      var unused =
+      var _ =
           run(
               1,
               SimulationOptions.builder(

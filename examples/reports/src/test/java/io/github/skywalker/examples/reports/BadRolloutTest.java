@@ -28,7 +28,7 @@ class BadRolloutTest {
         Pods pods = new Pods(new Manifest("deployment.yaml"), directory, store.port())) {
       try {
         pods.startAll();
-        var unused = pods.withMap(map -> map.put("old-key", "1").join());
+        var _ = pods.withMap(map -> map.put("old-key", "1").join());
         stopAndUndoABadRollout(pods);
         correctAReleaseThatFailsLater(pods);
 

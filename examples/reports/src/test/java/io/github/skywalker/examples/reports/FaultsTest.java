@@ -158,7 +158,7 @@ class FaultsTest {
       cut(job);
       kill(job);
     }
-    var unused = pauseBeyondTheLease("report");
+    var _ = pauseBeyondTheLease("report");
     Store.Request stale = pauseBeyondTheLease("stock");
     shutDown("stock");
 

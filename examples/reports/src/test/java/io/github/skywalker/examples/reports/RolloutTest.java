@@ -50,7 +50,7 @@ class RolloutTest {
         Pods pods = new Pods(new Manifest(manifest), directory, store.port())) {
       try {
         pods.startAll();
-        var unused = pods.withMap(map -> map.put("kept", "from the first pods").join());
+        var _ = pods.withMap(map -> map.put("kept", "from the first pods").join());
         awaitBothJobs(store);
         takeLongestGap();
         for (int i = 0; i < rollouts; i++) {

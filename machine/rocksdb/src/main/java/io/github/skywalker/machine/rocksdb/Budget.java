@@ -166,7 +166,7 @@ final class Budget {
             }
           }
         };
-    var unused = timer.scheduleWithFixedDelay(guarded, millis, millis, TimeUnit.MILLISECONDS);
+    var _ = timer.scheduleWithFixedDelay(guarded, millis, millis, TimeUnit.MILLISECONDS);
   }
 
   /** Returns the volume of an existing directory. */

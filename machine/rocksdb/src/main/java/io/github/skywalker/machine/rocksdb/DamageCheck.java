@@ -27,7 +27,7 @@ final class DamageCheck {
         && isUnexplained(failure)
         && Files.isDirectory(directory)) {
       try {
-        var unused = TableFiles.requireAll(db, directory);
+        var _ = TableFiles.requireAll(db, directory);
       } catch (DamageException missing) {
         missing.initCause(failure);
         return missing;

@@ -263,7 +263,7 @@ final class DatabaseFiles {
     try {
       budget.add(db);
       db.requireAllFiles();
-      var unused = db.reader.storedInstance();
+      var _ = db.reader.storedInstance();
       db.recordWriter();
       return db;
     } catch (IOException damaged) {

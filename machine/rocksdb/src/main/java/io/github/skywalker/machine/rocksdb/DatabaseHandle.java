@@ -79,7 +79,7 @@ final class DatabaseHandle {
     DatabaseHandle handle = new DatabaseHandle(files, places);
     handle.lock.lock();
     try {
-      var unused = handle.open(opening, false);
+      var _ = handle.open(opening, false);
       return handle;
     } finally {
       handle.lock.unlock();
@@ -229,7 +229,7 @@ final class DatabaseHandle {
   /** Closes RocksDB for good, after its running calls. */
   void close() {
     if (places.hasMany()) {
-      var unused = closeIfIdle(); // Leaves a mark.
+      var _ = closeIfIdle(); // Leaves a mark.
     }
     lock.lock();
     try {

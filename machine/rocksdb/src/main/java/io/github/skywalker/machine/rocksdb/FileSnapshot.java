@@ -82,7 +82,7 @@ final class FileSnapshot implements Checkpoint.Snapshot {
 
   @Override
   public void close() {
-    var unused = linked.handle((done, failure) -> true).join();
+    var _ = linked.handle((done, failure) -> true).join();
     RocksFiles open = database.handle().present(); // Otherwise its next opening counts the links.
     if (open != null) {
       Optional.ofNullable(shared).ifPresent(open.space::setLinked);

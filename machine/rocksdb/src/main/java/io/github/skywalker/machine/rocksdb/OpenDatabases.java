@@ -135,7 +135,7 @@ final class OpenDatabases {
   /** Closes other databases if the tables have grown beyond the bound. Called for each use. */
   void makeRoom(DatabaseHandle user) {
     if (isOutgrown.get() && isOutgrown.getAndSet(false)) {
-      var unused = closeOthers(user, 0);
+      var _ = closeOthers(user, 0);
     }
   }
 

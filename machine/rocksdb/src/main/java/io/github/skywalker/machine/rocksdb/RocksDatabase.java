@@ -255,7 +255,7 @@ public final class RocksDatabase implements AutoCloseable {
 
   /** Runs an action when the last commit is written or has failed. */
   void whenWritten(Runnable action) {
-    var unused = lastWrite.whenComplete((written, failure) -> action.run());
+    var _ = lastWrite.whenComplete((written, failure) -> action.run());
   }
 
   private static long requirePositive(long instance) {
@@ -297,7 +297,7 @@ public final class RocksDatabase implements AutoCloseable {
     isIncomplete = instance == 0;
     return () -> {
       try {
-        var unused =
+        var _ =
             handle.use(db -> {
               files.markOwner();
               db.writer.write(changes, instance);
@@ -320,12 +320,12 @@ public final class RocksDatabase implements AutoCloseable {
 
   /** Waits until {@link #page} need not wait. That method reports a failed write. Thread: any. */
   public void awaitReadable() {
-    var unused = lastWrite.handle((written, failure) -> true).join();
+    var _ = lastWrite.handle((written, failure) -> true).join();
   }
 
   /** Starts to write all commits to files, so that less of the log is executed after a crash. */
   public void startFlush() {
-    var unused =
+    var _ =
         afterCommit(
                 open -> {
                   open.writer.startFlush();
@@ -341,7 +341,7 @@ public final class RocksDatabase implements AutoCloseable {
   public void flush() {
     await(writing);
     try {
-      var unused =
+      var _ =
           handle.use(db -> {
             db.writer.flush();
             return true;
@@ -512,7 +512,7 @@ public final class RocksDatabase implements AutoCloseable {
   @Override
   public void close() {
     handle.beginStop();
-    var unused = writing.handle((written, failure) -> true).join();
+    var _ = writing.handle((written, failure) -> true).join();
     closed = true;
     handle.close();
   }

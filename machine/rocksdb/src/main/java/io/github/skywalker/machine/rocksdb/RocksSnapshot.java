@@ -85,7 +85,7 @@ public final class RocksSnapshot implements AutoCloseable {
   @Override
   public void close() {
     if (!closed.getAndSet(true)) {
-      var unused =
+      var _ =
           moment.thenAccept(taken -> {
             taken.reader.release(taken.snapshot);
             database.handle().release();

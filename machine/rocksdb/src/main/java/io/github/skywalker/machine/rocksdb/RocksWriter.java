@@ -136,7 +136,7 @@ final class RocksWriter {
 
   /** Starts to write the active buffer to a file, unless RocksDB is busy with earlier ones. */
   void releaseBuffer() {
-    var unused =
+    var _ =
         guard.forBudget(
             "flush its buffer",
             () -> {

@@ -82,7 +82,7 @@ final class RowChecks {
 
   private void pause(long workBegan, int factor) {
     Duration pause = Duration.ofNanos(factor * (System.nanoTime() - workBegan));
-    var unused = Uninterruptibles.awaitUninterruptibly(closed, pause);
+    var _ = Uninterruptibles.awaitUninterruptibly(closed, pause);
   }
 
   private void check(RocksMachine<?, ?, ?> machine) {

@@ -185,7 +185,7 @@ final class Transaction implements KeyValueStore {
   /** Passes the changes to the database. */
   void apply() {
     for (Changes.Range range : changes.ranges()) {
-      var unused = database.deleteRange(range.from(), range.to());
+      var _ = database.deleteRange(range.from(), range.to());
     }
     for (Changes.Change change : changes.records()) {
       if (change.value == null) {

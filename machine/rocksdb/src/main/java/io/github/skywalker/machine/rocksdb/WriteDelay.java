@@ -62,7 +62,7 @@ final class WriteDelay {
     unmeasuredBytes += bytes;
     if (unmeasuredBytes >= MEASURED_BYTES) {
       unmeasuredBytes = 0;
-      var unused = measure();
+      var _ = measure();
     }
     nextWrite =
         begunAt + Math.min(MAX_DELAY_NANOS, (long) (1e9 * bytes / CompactionPace.ofWrites(tables)));

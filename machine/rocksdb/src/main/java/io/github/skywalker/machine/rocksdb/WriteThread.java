@@ -67,7 +67,7 @@ final class WriteThread implements AutoCloseable {
   /** Waits until no task runs, and ends the thread. */
   @Override
   public void close() {
-    var unused = last.handle((done, failure) -> true).join();
+    var _ = last.handle((done, failure) -> true).join();
     thread.shutdown();
   }
 }

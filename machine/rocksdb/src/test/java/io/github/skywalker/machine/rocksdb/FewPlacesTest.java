@@ -117,7 +117,7 @@ class FewPlacesTest {
     }
     Stream.of(nodes).forEach(node -> node.ready().join());
     try (Client client = Client.connect(addresses)) {
-      var unused = inAll(name -> nodes[0].group(name).create("rows", 3));
+      var _ = inAll(name -> nodes[0].group(name).create("rows", 3));
       append(client, "a", "a");
       append(client, "b", "ab");
       append(client, "c", "abc");

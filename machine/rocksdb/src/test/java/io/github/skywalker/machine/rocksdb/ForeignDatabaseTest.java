@@ -175,7 +175,7 @@ final class ForeignDatabaseTest {
       assertEquals("kept", CODECS.on(node.group("g")).propose("kept").join());
     }
     try (Node node = start("second", address)) {
-      var unused = node.group("g").create("rows", 1);
+      var _ = node.group("g").create("rows", 1);
       Await.slowly(30, "the refusal")
           .until(() -> node.health().toString(), health -> health.contains("belongs to group"));
     }

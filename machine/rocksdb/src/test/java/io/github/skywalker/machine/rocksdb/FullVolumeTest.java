@@ -264,7 +264,7 @@ class FullVolumeTest {
       if (!nodes.get(0).health().isReady()) {
         Await.slowly(120, "the end of a pause").until(() -> nodes.get(0).health().isReady());
       }
-      var unused =
+      var _ =
           nodes
               .get(0)
               .propose(keys % groups, CODECS.command("put " + keys + PADDING))

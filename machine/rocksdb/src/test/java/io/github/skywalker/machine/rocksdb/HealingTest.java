@@ -216,10 +216,10 @@ class HealingTest {
   }
 
   private void startLoad() {
-    var unused =
+    var _ =
         load.scheduleWithFixedDelay(
             () -> {
-              var unusedResult = propose("put", "k" + keys.incrementAndGet(), "");
+              var _ = propose("put", "k" + keys.incrementAndGet(), "");
             },
             0,
             20,
@@ -447,7 +447,7 @@ class HealingTest {
     Server robust = servers.get(1);
     List<Server> fragile = servers.stream().filter(server -> !server.equals(robust)).toList();
     Path signal = directory.resolve("signal");
-    var unused =
+    var _ =
         table.propose(CODECS.command("throw-after bad " + addresses(fragile) + " " + signal));
     robust.await("has", "bad", "bad");
     robust.checkpoint();

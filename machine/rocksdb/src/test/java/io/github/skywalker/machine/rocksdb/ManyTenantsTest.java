@@ -166,7 +166,7 @@ class ManyTenantsTest {
     for (int i = 0; i < tenants; i++) {
       int tenant = i;
       window.acquire();
-      var unused =
+      var _ =
           call.apply(tenant)
               .whenComplete((result, failure) -> {
                 if (failure != null) {
@@ -224,11 +224,11 @@ class ManyTenantsTest {
     startCluster(4_096);
     forEach(GROUPS, tenant -> create(tenant, 3).thenCompose(id -> add(tenant)));
     int firstWrite = begun.get();
-    var unused =
+    var _ =
         load.scheduleAtFixedRate(
             () -> {
               int first = (begun.get() - firstWrite) / WRITES_PER_CHANGE;
-              var unusedCount = add((first + ThreadLocalRandom.current().nextInt(ACTIVE)) % GROUPS);
+              var _ = add((first + ThreadLocalRandom.current().nextInt(ACTIVE)) % GROUPS);
             },
             0,
             1_000 / WRITES_PER_SECOND,

@@ -81,7 +81,7 @@ class OnlyReplicaTest {
   private static int createWithTable(Node node, String name) {
     int group = node.control().catalog().createGroup(name, "rows", 1).join();
     assertEquals(name, CODECS.on(node.group(name)).propose(name).join());
-    var unused = node.control().local().checkpoint(group).join();
+    var _ = node.control().local().checkpoint(group).join();
     return group;
   }
 
@@ -96,7 +96,7 @@ class OnlyReplicaTest {
       node.ready().join();
       int group = createWithTable(node, "victim");
       for (int other = 0; other < OTHER_GROUPS; other++) {
-        var unused = createWithTable(node, "g" + other);
+        var _ = createWithTable(node, "g" + other);
       }
       List<Path> tables =
           MoreFiles.listFiles(directory.resolve("rocks/group-" + group)).stream()

@@ -82,7 +82,7 @@ final class RowChecksTest {
   private void fill(int rows) {
     ByteBuffer command = ByteBuffer.wrap(Integer.toString(rows).getBytes(UTF_8));
     Execution execution = Execution.of(1, machine.executedUpTo() + 1, 1, command, Instant.EPOCH);
-    var unused = assertDoesNotThrow(() -> machine.execute(execution));
+    var _ = assertDoesNotThrow(() -> machine.execute(execution));
   }
 
   @Test
@@ -131,7 +131,7 @@ final class RowChecksTest {
     fill(1_100);
     machine.check =
         rows -> {
-          var unused = rows.next();
+          var _ = rows.next();
           machine.close();
           return Iterators.size(rows) == 1_099;
         };

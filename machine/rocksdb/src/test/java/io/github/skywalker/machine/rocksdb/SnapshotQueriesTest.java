@@ -99,7 +99,7 @@ final class SnapshotQueriesTest {
     }
 
     void add(String key) throws Exception {
-      var unused =
+      var _ =
           execute(
               Execution.of(
                   0, executedUpTo() + 1, 1, ByteBuffer.wrap(CODECS.command(key)), Instant.EPOCH));

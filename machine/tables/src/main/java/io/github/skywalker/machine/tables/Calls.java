@@ -168,7 +168,7 @@ final class Calls {
 
   private void fire(byte[] timer, Transaction transaction) {
     Timers<?> timers = declared.timers(Layout.nameOf(timer));
-    var unused = transaction.setTimer(timer, null);
+    var _ = transaction.setTimer(timer, null);
     try {
       change(transaction, () -> timers.fire(timer));
     } finally {
@@ -177,7 +177,7 @@ final class Calls {
   }
 
   private static void postpone(byte[] timer, Transaction transaction) {
-    var unused =
+    var _ =
         transaction.setTimer(timer, transaction.cause().time().toEpochMilli() + RETRY_MILLIS);
     transaction.finish();
   }

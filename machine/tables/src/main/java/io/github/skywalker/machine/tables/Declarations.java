@@ -153,7 +153,7 @@ final class Declarations {
   }
 
   Result answer(Query<?> query) {
-    var unused = service();
+    var _ = service();
     return requireNonNull(queries.get(classOf(query))).apply(query);
   }
 

@@ -111,7 +111,7 @@ final class KeyCodec<K> {
   void checkStored(Store store) {
     if (!isChecked) {
       for (Entry first : store.page(prefix, Layout.endOfPrefix(prefix), false, 1).entries()) {
-        var unused = decode(first.key());
+        var _ = decode(first.key());
       }
       isChecked = true;
     }

@@ -37,7 +37,7 @@ final class MemoryStates implements TableStateBuilder.Sink {
     checkState(!trees.isEmpty(), "The builder is finished or closed");
     checkState(shardKey != null || shards == 0, "A row of shards needs shardOf");
     checkState(shardKey == null || shards > 0, "A row of a single group has no key of a shard");
-    var unused =
+    var _ =
         trees.get(shardKey == null ? 0 : Shard.indexOf(shardKey, shards)).replace(key, value);
   }
 
@@ -55,7 +55,7 @@ final class MemoryStates implements TableStateBuilder.Sink {
     EntryTree whole = given.copy();
     BiConsumer<byte[], byte[]> output =
         (key, value) -> {
-          var unused = whole.replace(key, value);
+          var _ = whole.replace(key, value);
         };
     DerivedEntries derived = new DerivedEntries();
     List<Entry> page = given.page(new byte[0], END, false, PAGE_ENTRIES);

@@ -26,7 +26,7 @@ final class MemoryStore implements Store, Calls.Steps, Checkpoint {
       return call.apply(this);
     } catch (RuntimeException failure) {
       for (Undo change = undo; change != null; change = change.earlier()) {
-        var unused = tree.replace(change.key(), change.value());
+        var _ = tree.replace(change.key(), change.value());
       }
       throw failure;
     } finally {
@@ -36,7 +36,7 @@ final class MemoryStore implements Store, Calls.Steps, Checkpoint {
 
   @Override
   public void change(Consumer<Store> step) {
-    var unused =
+    var _ =
         atomically(store -> {
           step.accept(store);
           return true;

@@ -209,7 +209,7 @@ public final class RocksTableMachine extends RocksMachine<Command<?>, Query<?>, 
   /** Behaves as in format 8, because the caller may be executing an old log. */
   @Override
   public void wakeUp(Instant time, Effects effects) throws Exception {
-    var unused = wakeUpStep(time, effects, 8);
+    var _ = wakeUpStep(time, effects, 8);
   }
 
   /** Makes each timer a wake-up of the superclass, so that a refusal drops only its changes. */

@@ -30,7 +30,7 @@ interface Store {
 
   /** Like {@link #replace}, for a key that is never passed to that method or to {@link #get}. */
   default void setUnread(byte[] key, byte @Nullable [] value) {
-    var unused = replace(key, value);
+    var _ = replace(key, value);
   }
 
   /** Adds the changes of the call to the digest. It is the last step of the call. */

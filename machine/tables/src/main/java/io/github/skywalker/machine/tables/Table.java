@@ -53,7 +53,7 @@ public final class Table<K, V> {
    * @throws IllegalStateException if the key or the value needs a higher version than the group has
    */
   public void put(K key, V value) {
-    var unused = transaction().setRow(keys.encodeToStore(key, calls.groupVersion), encode(value));
+    var _ = transaction().setRow(keys.encodeToStore(key, calls.groupVersion), encode(value));
     changes++;
   }
 

@@ -217,7 +217,7 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
   /** Behaves as in format 8, because the caller may be executing an old log. */
   @Override
   public final void wakeUp(Instant time, Effects effects) throws Exception {
-    var unused = wakeUpStep(time, effects, 8);
+    var _ = wakeUpStep(time, effects, 8);
   }
 
   @Override

@@ -44,7 +44,7 @@ public final class Timers<K> {
   public void set(K key, Instant time) {
     Transaction transaction = transaction();
     long millis = millisOf(time, transaction.cause().time());
-    var unused = transaction.setTimer(keys.encodeToStore(key, calls.groupVersion), millis);
+    var _ = transaction.setTimer(keys.encodeToStore(key, calls.groupVersion), millis);
   }
 
   static long millisOf(Instant time, Instant now) {

@@ -82,7 +82,7 @@ final class Transaction {
   }
 
   private void count(long bytes) {
-    var unused = cause();
+    var _ = cause();
     if (changedBytes + bytes > MAX_BYTES) {
       throw new RefusedException(
           "The changes of the command exceed 15 MiB; divide it into several commands");
@@ -135,13 +135,13 @@ final class Transaction {
   private void updateNextDue(byte[] lowestChanged) {
     byte[] due = dueTimers == null ? null : dueTimers.firstAfter(removedDue, lowestChanged, store);
     if (due != null) {
-      var unused = store.replace(Layout.NEXT_DUE, due);
+      var _ = store.replace(Layout.NEXT_DUE, due);
       return;
     }
     byte[] next = store.get(Layout.NEXT_DUE);
     if (next == null || !Layout.isBefore(next, lowestChanged)) {
       List<Entry> first = store.page(lowestChanged, Layout.DUE_END, false, 1).entries();
-      var unused = store.replace(Layout.NEXT_DUE, first.isEmpty() ? null : first.get(0).key());
+      var _ = store.replace(Layout.NEXT_DUE, first.isEmpty() ? null : first.get(0).key());
     }
   }
 }

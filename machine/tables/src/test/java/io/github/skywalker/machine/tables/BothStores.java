@@ -60,7 +60,7 @@ final class BothStores implements AutoCloseable {
   }
 
   void run(Consumer<Scripted> script) throws Exception {
-    var unused =
+    var _ =
         call(machine -> {
           script.accept(machine);
           return "";

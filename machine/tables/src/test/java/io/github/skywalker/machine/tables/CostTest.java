@@ -22,7 +22,7 @@ final class CostTest {
           return "";
         };
     byte[] command = Scripted.SERVICE.codecs().command(new Scripted.Run());
-    var unused =
+    var _ =
         Scripted.SERVICE.resultOf(
             new Scripted.Run(), machine.execute(new RecordingEffects(0).proposal(command)));
   }
@@ -30,7 +30,7 @@ final class CostTest {
   private long bytesOfCaptureDigestAndCommand() throws Exception {
     long before = threads.getCurrentThreadAllocatedBytes();
     Checkpoint.Snapshot snapshot = machine.checkpoint().orElseThrow().capture();
-    var unused = BothStores.digestOf(machine);
+    var _ = BothStores.digestOf(machine);
     put(7, 8);
     snapshot.close();
     return threads.getCurrentThreadAllocatedBytes() - before;
@@ -39,7 +39,7 @@ final class CostTest {
   @Test
   void aThousandTimesTheRowsCostOnlyFurtherLevelsOfTheTree() throws Exception {
     put(0, 100);
-    var unused = bytesOfCaptureDigestAndCommand(); // Loads the classes.
+    var _ = bytesOfCaptureDigestAndCommand(); // Loads the classes.
     long small = bytesOfCaptureDigestAndCommand();
     put(0, 100_000);
     long large = bytesOfCaptureDigestAndCommand();

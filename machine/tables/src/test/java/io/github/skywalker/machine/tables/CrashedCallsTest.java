@@ -140,7 +140,7 @@ final class CrashedCallsTest {
   @Test
   void aNodeThatHasCrashedTwiceAnswersRepeatedCalls() throws IOException {
     for (int number = 1; number <= 2; number++) {
-      var unused = tickets.call(new Draw(2_000), id(number)).join();
+      var _ = tickets.call(new Draw(2_000), id(number)).join();
       awaitOnAllNodes(number);
       crash(0);
       start(0);
@@ -156,11 +156,11 @@ final class CrashedCallsTest {
   void theOutputsOfACheckpointDisplaceNoNewerOnesAtAStart() throws IOException {
     Draw large = new Draw(1_000_000);
     for (int number = 1; number <= 17; number++) {
-      var unused = tickets.call(large, id(number)).join();
+      var _ = tickets.call(large, id(number)).join();
     }
     awaitOnAllNodes(17);
     assertTrue(cluster.node(0).control().local().checkpoint(group).join() > 0);
-    var unused = tickets.call(large, id(18)).join();
+    var _ = tickets.call(large, id(18)).join();
     awaitOnAllNodes(18);
     cluster.stop(0);
     start(0);
@@ -171,7 +171,7 @@ final class CrashedCallsTest {
 
   @Test
   void commandsWithoutARequestIdWriteNoOutputs() {
-    var unused = client.handle(NAME).propose(SERVICE.codecs().command(new Draw(0))).join();
+    var _ = client.handle(NAME).propose(SERVICE.codecs().command(new Draw(0))).join();
     awaitOnAllNodes(1);
 
     assertFalse(Files.exists(cluster.dataDirectory(0).resolve("recent-outputs")));

@@ -49,7 +49,7 @@ final class MistakesTest {
       onVoidCommand(
           Touch.class,
           touch -> {
-            var unused = table.get(key);
+            var _ = table.get(key);
             table.put(key, value);
             timers.set("t", Duration.ZERO);
           });
@@ -116,7 +116,7 @@ final class MistakesTest {
   private static void touch(TableMachine machine, int version) throws Exception {
     byte[] command = SERVICE.codecs().command(new Touch());
     byte[] output = machine.execute(new RecordingEffects(version).proposal(command));
-    var unused = SERVICE.resultOf(new Touch(), output);
+    var _ = SERVICE.resultOf(new Touch(), output);
   }
 
   private TableMachine withStateOf(TableMachine writer, TableMachine reader) throws Exception {

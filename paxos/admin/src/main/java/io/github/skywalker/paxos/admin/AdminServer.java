@@ -117,7 +117,7 @@ public final class AdminServer implements AutoCloseable {
   private static PortCertificate readAndRefresh(
       TlsOptions options, ChannelGroup clients, EventLoopGroup loop) throws IOException {
     PortCertificate certificate = new PortCertificate(TlsFiles.read(options), clients);
-    var unused =
+    var _ =
         loop.scheduleWithFixedDelay(
             certificate::refresh, 0, PortCertificate.REFRESH_SECONDS, TimeUnit.SECONDS);
     return certificate;
@@ -132,7 +132,7 @@ public final class AdminServer implements AutoCloseable {
   private static void addHandlers(
       Channel client, ChannelGroup clients, Routes routes, @Nullable PortCertificate tls) {
     if (clients.size() >= MAX_CONNECTIONS) {
-      var unused = client.close();
+      var _ = client.close();
       return;
     }
     clients.add(client);

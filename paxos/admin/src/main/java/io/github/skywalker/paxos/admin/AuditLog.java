@@ -57,7 +57,7 @@ final class AuditLog {
     Map<String, List<String>> given = request.parameters();
     return switch (request.path()) {
       case "/backup/content" -> {
-        var unused = isRunning(new Series(caller, "backup"));
+        var _ = isRunning(new Series(caller, "backup"));
         yield false;
       }
       case "/backup/checkpoint", "/backup/piece" -> isRunning(new Series(caller, "backup"));

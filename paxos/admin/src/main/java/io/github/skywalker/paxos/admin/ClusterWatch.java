@@ -71,7 +71,7 @@ final class ClusterWatch {
 
   /** Takes a sample now, and further ones at regular times. Thread: any. */
   void start() {
-    var unused =
+    var _ =
         thread.scheduleWithFixedDelay(this::sampleIfDue, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
   }
 
@@ -105,7 +105,7 @@ final class ClusterWatch {
                   new Answer(member, report, failure == null ? null : cause(failure))));
     }
     isSampling = true;
-    var unused =
+    var _ =
         CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
             .thenRunAsync(
                 () -> {

@@ -108,7 +108,7 @@ final class EventRoute {
 
     CompletableFuture<Response> readFrom(Feed feed) {
       FeedSubscription subscription = feed.listen(this);
-      var unused =
+      var _ =
           subscription
               .ended()
               .whenComplete((done, failure) -> {

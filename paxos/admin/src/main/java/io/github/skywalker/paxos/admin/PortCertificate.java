@@ -35,7 +35,7 @@ final class PortCertificate {
   /** Encrypts a new connection, or closes it if the certificate has expired. */
   void encrypt(Channel connection) {
     if (hasExpired()) {
-      var unused = connection.close();
+      var _ = connection.close();
       return;
     }
     SSLEngine engine = files.engine(false);
@@ -59,7 +59,7 @@ final class PortCertificate {
     }
     loggedProblem = problem;
     if (hasExpired() || !files.certificate().equals(before)) {
-      var unused = connections.close();
+      var _ = connections.close();
     }
   }
 

@@ -88,7 +88,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
             .executor()
             .schedule(
                 () -> {
-                  var unused = context.close();
+                  var _ = context.close();
                 },
                 TRANSFER_SECONDS,
                 TimeUnit.SECONDS);
@@ -115,7 +115,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
               .scheduleWithFixedDelay(
                   () -> showLife(context), SIGN_SECONDS, SIGN_SECONDS, TimeUnit.SECONDS);
     }
-    var unused =
+    var _ =
         routes
             .answer(request, caller(context), context.executor())
             .thenAccept(response -> write(context, response));
@@ -135,9 +135,9 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
       HttpUtil.setTransferEncodingChunked(start, true);
       setHeaders(start.headers(), "application/octet-stream", "delayed");
       start.headers().set("X-Accel-Buffering", "no"); // Otherwise nginx holds the signs back.
-      var unused = context.write(start);
+      var _ = context.write(start);
     }
-    var unused =
+    var _ =
         context
             .writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(new byte[] {'\n'})))
             .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
@@ -152,7 +152,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
   private void write(ChannelHandlerContext context, Response response) {
     stopSigns();
     startDeadline(context);
-    var unused =
+    var _ =
         context
             .writeAndFlush(isDelayed ? rest(response) : whole(response))
             .addListener(ChannelFutureListener.CLOSE);
@@ -182,6 +182,6 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
   /** Closes the connection, for example because the client has closed it. */
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    var unused = context.close();
+    var _ = context.close();
   }
 }

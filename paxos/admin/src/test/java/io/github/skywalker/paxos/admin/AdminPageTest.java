@@ -70,7 +70,7 @@ final class AdminPageTest {
       node.ready().get(60, TimeUnit.SECONDS);
     }
     ScheduledThreadPoolExecutor load = new ScheduledThreadPoolExecutor(1);
-    var unused = load.scheduleAtFixedRate(this::propose, 0, 5, TimeUnit.MILLISECONDS);
+    var _ = load.scheduleAtFixedRate(this::propose, 0, 5, TimeUnit.MILLISECONDS);
     resources.add(load::shutdownNow);
     browser = new Browser(directory.resolve("profile"));
     resources.add(browser::quit);
@@ -84,7 +84,7 @@ final class AdminPageTest {
   private void propose() {
     int group = (int) (System.nanoTime() >>> 10) % NodeProcess.GROUPS;
     for (Node node : nodes) {
-      var unused = node.propose(Math.abs(group), new byte[100]);
+      var _ = node.propose(Math.abs(group), new byte[100]);
     }
   }
 

@@ -107,7 +107,7 @@ public final class GroupTotals {
 
     void count(String name, T entry, int sign) {
       NavigableSet<T> entries = byName.computeIfAbsent(name, none -> new TreeSet<>(order));
-      var unused = sign > 0 ? entries.add(entry) : entries.remove(entry);
+      var _ = sign > 0 ? entries.add(entry) : entries.remove(entry);
       if (entries.isEmpty()) {
         byName.remove(name);
       }

@@ -50,7 +50,7 @@ final class ManagedMasters implements Tally.Sums<ManagedMasters.Entry> {
   @Override
   public void count(int id, Entry entry, int sign) {
     Map<Integer, Entry> groups = entry.isPlaced ? placed : misplaced;
-    var unused = sign > 0 ? groups.put(id, entry) : groups.remove(id);
+    var _ = sign > 0 ? groups.put(id, entry) : groups.remove(id);
     if (entry.isPlaced) {
       entry.others.forEach(node -> peers.setCount(node, peers.count(node) + sign));
       entry.able.forEach(node -> takers.setCount(node, takers.count(node) + sign));

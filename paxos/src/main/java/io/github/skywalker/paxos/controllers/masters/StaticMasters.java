@@ -54,7 +54,7 @@ final class StaticMasters implements Tally.Sums<StaticMasters.Entry> {
     set.led.merge(entry.master, sign, Integer::sum);
     set.groups += sign;
     if (entry.isOwn) {
-      var unused = sign > 0 ? set.own.put(id, entry.group) : set.own.remove(id);
+      var _ = sign > 0 ? set.own.put(id, entry.group) : set.own.remove(id);
     }
     if (set.groups == 0) {
       byMembers.remove(entry.members);

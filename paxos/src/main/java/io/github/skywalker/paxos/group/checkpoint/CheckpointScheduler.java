@@ -652,7 +652,7 @@ public final class CheckpointScheduler {
       CompletableFuture<Void> free = applier.captures().allClosed();
       boolean waits = planned.reloads() && !free.isDone();
       if (waits) {
-        var unused = free.thenRunAsync(this::repeat, loop);
+        var _ = free.thenRunAsync(this::repeat, loop);
       }
       return waits;
     }

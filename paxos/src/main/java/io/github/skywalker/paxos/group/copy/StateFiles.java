@@ -57,7 +57,7 @@ public record StateFiles(List<Item> files, ByteString fingerprint) {
   /** Throws unless a checkpoint can have the file {@code prefix + name} for a machine. */
   public static void checkName(Path directory, String prefix, String name) throws IOException {
     try {
-      var unused = new Item("machine/" + prefix + name, 0, 0);
+      var _ = new Item("machine/" + prefix + name, 0, 0);
     } catch (IllegalArgumentException invalid) {
       String text =
           String.format(

@@ -348,7 +348,7 @@ final class WatchLine {
       if (!isCatchingUp) {
         isCatchingUp = true;
         long number = cursor.number();
-        var unused =
+        var _ =
             group
                 .reads()
                 .libraryRead(ReadConsistency.LINEARIZABLE, group.applier().feed().events()::newest)

@@ -533,7 +533,7 @@ public final class CatalogCommands {
     CatalogGroup group = state.group(reported.getGroup());
     if (group != null) {
       Set<Integer> failed = new TreeSet<>(group.getFailedList());
-      var unused =
+      var _ =
           reported.getHasFailed()
               ? failed.add(reported.getNode())
               : failed.remove(reported.getNode());

@@ -391,7 +391,7 @@ public final class CatalogState {
     if (id != Catalog.GROUP && byName.put(group.getName(), group) == null) {
       sortedNames.add(group.getName());
     }
-    var unused = holds(group, self) ? own.add(id) : own.remove(id);
+    var _ = holds(group, self) ? own.add(id) : own.remove(id);
   }
 
   void remove(CatalogGroup group) {

@@ -92,7 +92,7 @@ public final class Layouts {
 
   /** Adds the sums over all groups to a layout. */
   public synchronized Layout.Excerpt withSums(Layout some) {
-    var unused = leaders.get().update();
+    var _ = leaders.get().update();
     CatalogState state = view.catalog();
     int groups = state.namedGroups() + (state.group(Catalog.GROUP) == null ? 0 : 1);
     return new Layout.Excerpt(some, groups, masters);

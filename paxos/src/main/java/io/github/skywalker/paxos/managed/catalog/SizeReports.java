@@ -74,7 +74,7 @@ public final class SizeReports {
   private void count(int group, Share share, int sign) {
     reportedBytes += sign * share.reportedBytes;
     if (share.news != null) {
-      var unused = sign > 0 ? withNews.put(group, share) : withNews.remove(group);
+      var _ = sign > 0 ? withNews.put(group, share) : withNews.remove(group);
     }
   }
 

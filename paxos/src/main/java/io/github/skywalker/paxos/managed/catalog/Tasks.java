@@ -81,7 +81,7 @@ public final class Tasks {
       return;
     }
     running.put(key, new Step(description, clock.nanos()));
-    var unused =
+    var _ =
         step.get()
             .whenCompleteAsync(
                 (result, failure) -> {

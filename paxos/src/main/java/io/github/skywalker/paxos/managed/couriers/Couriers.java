@@ -190,7 +190,7 @@ public final class Couriers {
           busy.remove(target);
           return 0;
         }
-        var unused =
+        var _ =
             step.end()
                 .whenComplete(
                     (result, failure) -> loop.execute(() -> ended(step.bytes(), failure)));

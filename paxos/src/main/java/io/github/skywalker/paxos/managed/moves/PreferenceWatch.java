@@ -58,7 +58,7 @@ public final class PreferenceWatch {
    */
   public void check(long changes, long newest, long now) {
     for (int id : outdated.nextRound()) {
-      var unused = hasPreference(id) ? withPreference.add(id) : withPreference.remove(id);
+      var _ = hasPreference(id) ? withPreference.add(id) : withPreference.remove(id);
     }
     if (view.catalogUpTo() >= goal) {
       goal = newest;

@@ -371,7 +371,7 @@ public final class Placement implements Balance.Moves {
     } else if (spread.members.stream().anyMatch(member -> member.site.drainsItself())) {
       removeLeaving(spread);
     } else {
-      var unused = moveWitness(spread);
+      var _ = moveWitness(spread);
     }
     return true;
   }
@@ -533,7 +533,7 @@ public final class Placement implements Balance.Moves {
     }
     List<Spot> pair = dispensablePair(spread);
     if (pair.isEmpty()) {
-      var unused = repair(spread, spread.members.size());
+      var _ = repair(spread, spread.members.size());
       return;
     }
     Spot first = pair.get(0);
@@ -544,7 +544,7 @@ public final class Placement implements Balance.Moves {
     if (!isForZones) {
       move(spread, first, null, second.site.id);
     } else if (spread.members.stream().anyMatch(spread::leaves)) {
-      var unused = repair(spread, spread.members.size());
+      var _ = repair(spread, spread.members.size());
     } else if (spread.silent.isEmpty()
         && !spreadOverZones(spread, first)
         && spread.members.stream().map(member -> member.site.zone).distinct().count() >= 3) {

@@ -120,7 +120,7 @@ public final class FormerVotes {
     if (!view.catalog().isDeleted(group)) {
       return; // The replica may still vote. The question is repeated.
     }
-    var unused =
+    var _ =
         groups
             .votes(group, question.getVotes().getAfter())
             .exceptionally(failed -> {

@@ -395,7 +395,7 @@ public final class LocalReplicas {
                 .thenCompose(reported -> open(row, type, founders))
             : open(row, type, founders);
     return opened.whenComplete((nothing, failure) -> {
-      var unused = failure == null ? unopenable.remove(id) : unopenable.add(id);
+      var _ = failure == null ? unopenable.remove(id) : unopenable.add(id);
       failures.opened(row, failure);
       versions.opened(row);
       opening.remove(id);

@@ -232,7 +232,7 @@ final class CallRequests {
       CatalogGroup row,
       Group group,
       CompletableFuture<?> result) {
-    var unused =
+    var _ =
         result.whenComplete((found, thrown) -> {
           answer(from, request, row, group, found, thrown);
           attempts.answered(request.attempt(), 1);

@@ -86,7 +86,7 @@ final class QueryTurns {
     CompletableFuture<Object> answer = new CompletableFuture<>();
     Answers completes =
         (index, found, failure) -> {
-          var unused =
+          var _ =
               failure == null
                   ? answer.complete(requireNonNull(found))
                   : answer.completeExceptionally(failure);

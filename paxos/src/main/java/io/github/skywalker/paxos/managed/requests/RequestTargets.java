@@ -76,7 +76,7 @@ final class RequestTargets {
     } else if (catalog == null) {
       from.reply(again.setDetail(notJoined(view)).build());
     } else {
-      var unused =
+      var _ =
           catalog
               .reads()
               .libraryBarrier(null)

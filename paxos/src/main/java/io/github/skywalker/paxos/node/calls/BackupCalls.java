@@ -46,7 +46,7 @@ public final class BackupCalls implements NodeCheckpoints {
 
   /** The backup notices a log that is gone, and then copies a newer checkpoint. */
   private void renew(KeptLogs.Log log) {
-    var unused = readPiece(log.group(), log.checkpoint(), ClusterControl.LOG_FILE, 0, 0);
+    var _ = readPiece(log.group(), log.checkpoint(), ClusterControl.LOG_FILE, 0, 0);
   }
 
   @Override
@@ -122,7 +122,7 @@ public final class BackupCalls implements NodeCheckpoints {
   public boolean received(int from, Envelope message) {
     ControlRequest request = message.getControlRequest();
     if (request.hasBackup()) {
-      var unused =
+      var _ =
           carryOut(request.getBackup())
               .thenAccept(answer ->
                   network.send(

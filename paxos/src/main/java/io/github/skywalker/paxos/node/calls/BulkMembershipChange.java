@@ -206,7 +206,7 @@ public final class BulkMembershipChange {
                           : " has sent no message for this group. Start it as a follower of the"
                               + " group, and repeat the change")));
         } else {
-          var unused =
+          var _ =
               group
                   .changeMembership(now.version(), changes, false)
                   .thenApply(BulkMembershipChange::result)

@@ -32,7 +32,7 @@ record ImportRelay(int self, ImportSteps steps, ControlChannel channel, OpenCall
       throw new IllegalArgumentException("The request is no step of an import", malformed);
     }
     CompletableFuture<byte[]> result = calls.begin();
-    var unused =
+    var _ =
         completedFuture(step)
             .thenCompose(this::run)
             .whenComplete((done, failure) -> {

@@ -68,6 +68,6 @@ final class KeptLogs {
 
   private void later(CompletableFuture<?> checkpoint, Runnable task) {
     RunLoop.Timer timer = loop.at(clock.nanos() + KEPT_NANOS / 4, task);
-    var unused = checkpoint.whenComplete((instance, failure) -> timer.cancel());
+    var _ = checkpoint.whenComplete((instance, failure) -> timer.cancel());
   }
 }

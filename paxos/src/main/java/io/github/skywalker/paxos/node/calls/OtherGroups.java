@@ -51,7 +51,7 @@ final class OtherGroups {
       asked = asked.thenCompose(nothing -> ask(node, 0));
     }
     CompletableFuture<SortedMap<Integer, ControlResult>> all = new CompletableFuture<>();
-    var unused =
+    var _ =
         asked.thenRun(() -> {
           hosts.forEach(
               (group, nodes) -> own.merge(group, result(group, nodes, change), OtherGroups::worse));
@@ -70,7 +70,7 @@ final class OtherGroups {
       SortedMap<Integer, ControlResult> results) {
     Duration limit = Duration.ofSeconds(ControlChannel.ANSWER_SECONDS);
     // The node may close meanwhile, and then runs no more callbacks.
-    var unused = CallClock.of(control).completeAfter(limit, future, results);
+    var _ = CallClock.of(control).completeAfter(limit, future, results);
     callbacks.execute(() -> future.complete(results));
   }
 

@@ -489,7 +489,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
       loop.execute(() -> {
         waiting.decrementAndGet();
         ControlRequest request = message.getControlRequest();
-        var unused =
+        var _ =
             completedFuture(request)
                 .thenCompose(this::carryOut)
                 .exceptionally(failure -> refusal(Request.reason(failure)))

@@ -53,7 +53,7 @@ record ImportDirectory(Disk disk, Path path) {
 
   /** Deletes all states for the group of a step, also those of earlier attempts. */
   void deleteStatesFor(ImportStep step) throws IOException {
-    var unused = delete(prefixOf(step));
+    var _ = delete(prefixOf(step));
   }
 
   /** Deletes all states, and returns their number. */

@@ -233,7 +233,7 @@ public final class ImportSteps {
         case OFFER -> {
           pieces.reset();
           if (isStatic && group != null) {
-            var unused = StateTrial.suppliersOf(group.options());
+            var _ = StateTrial.suppliersOf(group.options());
           }
           requireRoom(step.getBytes() - state.bytes());
         }
@@ -369,7 +369,7 @@ public final class ImportSteps {
                 return;
               }
               hasTimer.set(false);
-              var unused =
+              var _ =
                   inTurn(() -> completedFuture(directory().deleteStates()))
                       .whenComplete(ImportSteps::expired);
             });

@@ -24,7 +24,7 @@ public final class OpenCalls {
     CompletableFuture<T> call = new CompletableFuture<>();
     long key = lastKey.incrementAndGet();
     open.put(key, call);
-    var unused = call.whenComplete((result, failure) -> open.remove(key));
+    var _ = call.whenComplete((result, failure) -> open.remove(key));
     if (isClosed) {
       fail(call);
     }

@@ -68,7 +68,7 @@ public final class OwnExclusion {
 
   /** Runs a task in the background as soon as the node is excluded. */
   public void whenExcluded(Runnable task) {
-    var unused = excluded.thenRunAsync(task, background);
+    var _ = excluded.thenRunAsync(task, background);
   }
 
   /** Called when another node has refused a connection of this one. */

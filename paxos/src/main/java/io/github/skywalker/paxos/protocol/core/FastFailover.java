@@ -49,7 +49,7 @@ public final class FastFailover {
   void told(int node, int boot, boolean hasOption) {
     if (hasOption != (peers.getOrDefault(node, 0) == boot)) {
       Map<Integer, Integer> changed = new TreeMap<>(peers);
-      var unused = hasOption ? changed.put(node, boot) : changed.remove(node);
+      var _ = hasOption ? changed.put(node, boot) : changed.remove(node);
       peers = grants.share(changed);
     }
   }

@@ -183,7 +183,7 @@ final class Learner {
   void votes(int peer, boolean votes) {
     if (notVoting.contains(peer) == votes) {
       Set<Integer> changed = new TreeSet<>(notVoting);
-      var unused = votes ? changed.remove(peer) : changed.add(peer);
+      var _ = votes ? changed.remove(peer) : changed.add(peer);
       notVoting = changed.isEmpty() ? Collections.emptySet() : changed;
     }
   }

@@ -318,7 +318,7 @@ final class Reads {
       if (answer == null || !direct.completes(answer, members)) {
         return;
       }
-      var unused = readAt(answer.id(), answer.index(), now);
+      var _ = readAt(answer.id(), answer.index(), now);
     }
   }
 

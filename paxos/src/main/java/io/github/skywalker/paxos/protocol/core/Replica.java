@@ -720,7 +720,7 @@ public final class Replica {
         public void writeHint(Event.WriteHint event) {
           if (haltReason == null) {
             acceptor.keepPromise(); // The record of the promise holds the hint.
-            var unused = out.awaitDurable();
+            var _ = out.awaitDurable();
           }
         }
 

@@ -42,8 +42,8 @@ public final class FullDisks {
 
   /** Notes the present state of the disk of a node. */
   public void set(int node, Space space, String itsContents) {
-    var unusedText = space == Space.FULL ? contents.put(node, itsContents) : contents.remove(node);
-    var unused = space == Space.AMPLE ? nodes.remove(node) : nodes.put(node, space);
+    var _ = space == Space.FULL ? contents.put(node, itsContents) : contents.remove(node);
+    var _ = space == Space.AMPLE ? nodes.remove(node) : nodes.put(node, space);
   }
 
   public Space spaceOf(int node) {

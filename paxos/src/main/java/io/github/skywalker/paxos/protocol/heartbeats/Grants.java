@@ -322,12 +322,12 @@ public final class Grants {
 
   /** A peer was connected or disconnected. */
   public synchronized void setConnected(int peer, boolean connected, long now) {
-    var unused = connected ? lost.remove(peer) : lost.putIfAbsent(peer, now);
+    var _ = connected ? lost.remove(peer) : lost.putIfAbsent(peer, now);
   }
 
   /** The data directory of a peer was refused (Rule S1), or this node has admitted the peer. */
   public synchronized void setExcluded(int peer, boolean isExcluded) {
-    var unused = isExcluded ? excluded.add(peer) : excluded.remove(peer);
+    var _ = isExcluded ? excluded.add(peer) : excluded.remove(peer);
   }
 
   /** Whether this node or another one has refused a peer since this node last admitted it. */

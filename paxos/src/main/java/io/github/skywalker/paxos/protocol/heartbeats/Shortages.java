@@ -34,7 +34,7 @@ public final class Shortages {
 
   /** Notes the present full targets of a node. */
   public void setFullTargets(int node, FullTargets full) {
-    var unused = full.isEmpty() ? targets.remove(node) : targets.put(node, full);
+    var _ = full.isEmpty() ? targets.remove(node) : targets.put(node, full);
   }
 
   public FullTargets fullTargets(int node) {

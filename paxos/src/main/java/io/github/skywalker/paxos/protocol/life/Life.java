@@ -115,7 +115,7 @@ public final class Life {
       event.to(new Transition(now));
       check();
     } catch (Invariant.Breach breach) {
-      var unused = out.take();
+      var _ = out.take();
       end("a rule of the life of a replica is broken: " + breach.getMessage());
     }
     LifeView next = snapshot();
@@ -244,7 +244,7 @@ public final class Life {
         overrule();
       }
       proceed();
-      var unused = watchWaiters();
+      var _ = watchWaiters();
     }
 
     /** Machines with their own files cannot go back to the instance of the named digest. */

@@ -52,7 +52,7 @@ public final class ChangedGroups {
 
   /** Notes that a group was opened on this node, or has left it. */
   public void setOpen(int group, boolean isOpen) {
-    var unused = isOpen ? open.add(group) : open.remove(group);
+    var _ = isOpen ? open.add(group) : open.remove(group);
     publish(group);
   }
 

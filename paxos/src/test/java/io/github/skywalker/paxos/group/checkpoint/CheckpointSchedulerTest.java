@@ -232,7 +232,7 @@ final class CheckpointSchedulerTest {
 
   @Test
   void everyTaskThatWaitsForTheEndRunsOnce() {
-    var unused = scheduler.take();
+    var _ = scheduler.take();
     List<String> ended = new ArrayList<>();
     scheduler.end(() -> ended.add("the node is closed"));
     scheduler.end(() -> ended.add("the group is removed"));

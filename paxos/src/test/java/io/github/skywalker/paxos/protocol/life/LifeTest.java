@@ -95,7 +95,7 @@ final class LifeTest {
   }
 
   private void rebuilds(LifeEvent event, String names) {
-    var unused = expect(event, State.REBUILDING, names);
+    var _ = expect(event, State.REBUILDING, names);
   }
 
   /** From the arrival of the state to the end, for machines that can load it. */

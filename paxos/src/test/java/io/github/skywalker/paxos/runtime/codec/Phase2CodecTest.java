@@ -82,7 +82,7 @@ class Phase2CodecTest {
             input -> {
               Phase2Codec.Decoded decoded = Phase2Codec.read(input, 0, input.length);
               if (decoded == null) {
-                var unused = Envelope.parseFrom(input);
+                var _ = Envelope.parseFrom(input);
                 return;
               }
               Envelope parsed = assertDoesNotThrow(() -> Envelope.parseFrom(input));

@@ -87,7 +87,7 @@ final class AdminRecoveryCommand extends RecoverGroupCommand {
   @Override
   protected void afterRecoveries(PrintWriter out) {
     try {
-      var unused = printLostMessages(access.client(), out);
+      var _ = printLostMessages(access.client(), out);
     } catch (IOException failed) { // The recoveries have taken effect nevertheless.
       out.println("The messages between groups were not compared: " + Request.reason(failed));
       out.println(ADVICE);

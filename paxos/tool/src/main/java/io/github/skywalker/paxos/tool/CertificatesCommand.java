@@ -160,7 +160,7 @@ public final class CertificatesCommand implements Callable<Integer> {
               + NodeOptions.DEFAULT_CLUSTER_NAME
               + '"');
     }
-    var unused = NodeOptions.builder().clusterName(cluster); // Checks the name.
+    var _ = NodeOptions.builder().clusterName(cluster); // Checks the name.
     CertificateDirectory.create(directory, cluster);
     out.printf(
         "Created the authority of the cluster \"%s\". Keep %s secret, and copy to each computer"

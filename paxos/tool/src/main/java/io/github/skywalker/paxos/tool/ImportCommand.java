@@ -87,7 +87,7 @@ final class ImportCommand implements Callable<Integer> {
       begin(out).createShards(name, type, shards, replicas);
       out.println("A majority of each of the " + shards + " shards has its state.");
     } else {
-      var unused = begin(out).createGroup(name, type, replicas);
+      var _ = begin(out).createGroup(name, type, replicas);
       out.println("A majority of the group \"" + name + "\" has the state.");
     }
     out.flush();

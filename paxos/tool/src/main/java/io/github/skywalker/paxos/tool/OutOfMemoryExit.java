@@ -40,7 +40,7 @@ final class OutOfMemoryExit {
 
   /** Applies to the whole process, for good. */
   static void install() {
-    var unused = new OutOfMemoryExit();
+    var _ = new OutOfMemoryExit();
     org.slf4j.Logger log = LoggerFactory.getLogger(OutOfMemoryExit.class);
     Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
       OutOfMemoryWatch.check(failure);

@@ -74,7 +74,7 @@ class NodeFailureTest {
     try (Node node = PaxosNode.start(options)) {
       assertNull(findFailure(node));
       while (LocalReplica.of(node, 1).report().phase() != Phase.HALTED) {
-        var unused = node.propose(1, new byte[1]).join();
+        var _ = node.propose(1, new byte[1]).join();
       }
       skipFailedCommand(node, 1);
       String failure = Await.seconds(30).until(() -> findFailure(node), Objects::nonNull);
@@ -91,7 +91,7 @@ class NodeFailureTest {
         };
     try (Node node = PaxosNode.start(options().group(group(0, faulty, self)).build())) {
       node.ready().join();
-      var unused = node.propose(0, new byte[1]).join();
+      var _ = node.propose(0, new byte[1]).join();
       Await.seconds(30).until(() -> LocalReplica.of(node, 0).report().phase() == Phase.HALTED);
       assertNull(findFailure(node));
 

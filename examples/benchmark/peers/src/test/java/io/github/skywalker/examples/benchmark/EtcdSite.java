@@ -86,7 +86,7 @@ final class EtcdSite implements Endpoint, Target {
     ByteString put =
         encode(KEY, ByteString.copyFrom(value, 0, 1))
             .concat(encode(PUT_VALUE, ByteString.copyFrom(value)));
-    var unused =
+    var _ =
         client
             .call("/etcdserverpb.KV/Put", put)
             .whenComplete((answer, failed) -> done.done(fate(failed, Fate.UNKNOWN)));
@@ -94,7 +94,7 @@ final class EtcdSite implements Endpoint, Target {
 
   @Override
   public void read(int group, Done done) {
-    var unused =
+    var _ =
         client
             .call("/etcdserverpb.KV/Range", READ)
             .whenComplete((answer, failed) -> done.done(fate(failed, Fate.NEVER)));

@@ -30,7 +30,7 @@ record EtcdWatches(GrpcConnection connection) implements WatchedStore.Watches {
             REQUEST_CREATE,
             EtcdMessages.encode(KEY, unlimited).concat(EtcdMessages.encode(RANGE_END, unlimited)));
     CompletableFuture<Void> started = new CompletableFuture<>();
-    var unused =
+    var _ =
         connection.stream(
                 "/etcdserverpb.Watch/Watch",
                 request,

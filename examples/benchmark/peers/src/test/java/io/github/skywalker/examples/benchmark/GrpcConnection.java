@@ -96,7 +96,7 @@ final class GrpcConnection implements Closeable {
   }
 
   private CompletableFuture<Void> open(Call call) {
-    var unused =
+    var _ =
         new Http2StreamChannelBootstrap(connection)
             .handler(call)
             .open()
@@ -135,7 +135,7 @@ final class GrpcConnection implements Closeable {
           written -> {
             if (!written.isSuccess()) {
               ended.completeExceptionally(written.cause());
-              var unused = stream.close();
+              var _ = stream.close();
             }
           };
       stream

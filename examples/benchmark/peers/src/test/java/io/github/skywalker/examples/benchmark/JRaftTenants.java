@@ -159,7 +159,7 @@ final class JRaftTenants implements TenantSystem {
 
     /** Repeats also a proposal with an unknown fate, which may thus be executed twice. */
     private void send(Request request, long deadline, Consumer<Boolean> done) {
-      var unused =
+      var _ =
           call(leaders.getOrDefault(request.group, 0), request)
               .thenAccept(
                   answer -> {

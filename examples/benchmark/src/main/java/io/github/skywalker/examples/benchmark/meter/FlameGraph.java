@@ -24,7 +24,7 @@ public final class FlameGraph implements AutoCloseable {
    */
   public static void check(Path file) throws IOException {
     OutputFile.check("--flame-graph", file);
-    var unused = load();
+    var _ = load();
   }
 
   /**
@@ -34,7 +34,7 @@ public final class FlameGraph implements AutoCloseable {
    */
   public static FlameGraph start(Path file) throws IOException {
     AsyncProfiler profiler = load();
-    var unused = profiler.execute("start,event=cpu,interval=2ms");
+    var _ = profiler.execute("start,event=cpu,interval=2ms");
     return new FlameGraph(file, profiler);
   }
 

@@ -74,7 +74,7 @@ final class BulkWriter {
    */
   void fill() throws IOException {
     int each = Math.max(1, Math.min(FILL_KEYS, FILL_BYTES / data.valueBytes()));
-    var unused =
+    var _ =
         write(
             (data.keys() - 1L) / each + 1,
             i ->

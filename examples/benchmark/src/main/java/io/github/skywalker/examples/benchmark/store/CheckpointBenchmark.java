@@ -69,13 +69,13 @@ public final class CheckpointBenchmark {
     out.printf(Locale.ROOT, "filling a store with %,d MB%n", data.bytes() / DataSet.MB);
     new BulkWriter(store, data, out::println).fill();
     store.checkpoint();
-    var unused = DiskTraffic.readWhenQuiet(DiskTraffic.rocksThreads());
+    var _ = DiskTraffic.readWhenQuiet(DiskTraffic.rocksThreads());
   }
 
   private Round measure(int number, LocalStore store, DataSet data) throws IOException {
     List<Path> threads = DiskTraffic.rocksThreads();
     DiskTraffic first = DiskTraffic.read(threads);
-    var unused = new BulkWriter(store, data, out::println).overwrite(changedBytes);
+    var _ = new BulkWriter(store, data, out::println).overwrite(changedBytes);
     DiskTraffic changed = DiskTraffic.readWhenQuiet(threads);
     long begun = System.nanoTime();
     store.checkpoint();

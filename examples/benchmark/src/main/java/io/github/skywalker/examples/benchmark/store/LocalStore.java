@@ -38,7 +38,7 @@ final class LocalStore implements Store {
 
   /** Takes a checkpoint, and waits until it is durable. */
   void checkpoint() throws IOException {
-    var unused = Waiting.result("A checkpoint", server.node().control().local().checkpoint(group));
+    var _ = Waiting.result("A checkpoint", server.node().control().local().checkpoint(group));
   }
 
   NodeStatistics statistics() {

@@ -70,7 +70,7 @@ public final class QueryComparison {
       value[0] = (byte) calls;
       value[1] = (byte) (calls >> Byte.SIZE);
       if (queries) {
-        var unused =
+        var _ =
             groups
                 .get()
                 .query(value)

@@ -45,7 +45,7 @@ public final class RemoteFeedStore extends RemoteStore implements WatchedStore {
             Map.of(StoreNode.GROUP, EmittingMachine::new, RelayMachine.GROUP, RelayMachine::new));
     if (addresses.indexOf(address) == addresses.size() - 1) {
       for (String name : List.of(StoreNode.GROUP, RelayMachine.GROUP)) {
-        var unused = node.createGroupOrClose(name, addresses.size());
+        var _ = node.createGroupOrClose(name, addresses.size());
       }
     }
     return node;
@@ -85,7 +85,7 @@ public final class RemoteFeedStore extends RemoteStore implements WatchedStore {
               .group(StoreNode.GROUP)
               .listen(event -> subscriber.accept(new Put(event.key(), event.value())));
       subscriptions.add(subscription);
-      var unused =
+      var _ =
           subscription
               .ended()
               .whenComplete((done, failure) -> {

@@ -88,7 +88,7 @@ record SteadyLoads(Store store, DataSet data, List<Closeable> servers) {
       while (due - System.nanoTime() > 0) {
         LockSupport.parkNanos(due - System.nanoTime());
       }
-      var unused =
+      var _ =
           store
               .put(List.of(data.randomPut()))
               .whenComplete((result, failure) -> {
@@ -99,7 +99,7 @@ record SteadyLoads(Store store, DataSet data, List<Closeable> servers) {
                 }
               });
     }
-    var unused = Waiting.result("The puts", answered);
+    var _ = Waiting.result("The puts", answered);
     return SteadyPhase.of(waits, rate, failures.get());
   }
 }

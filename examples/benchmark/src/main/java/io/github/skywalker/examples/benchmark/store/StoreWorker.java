@@ -146,7 +146,7 @@ public final class StoreWorker implements Target {
     long begun = System.nanoTime();
     generator.begin();
     Waiting.sleep(Durations.parse(line));
-    var unused = generator.finish();
+    var _ = generator.finish();
     long nanos = System.nanoTime() - begun;
     return new StoreTurn(nanos, generator.take().withCosts(cpuNanos() - cpuBefore, 0)).toString();
   }
@@ -163,7 +163,7 @@ public final class StoreWorker implements Target {
   /** Ignores the value: those of the generator are nearly equal, so a store could compress them. */
   @Override
   public void propose(int group, byte[] value, Done done) {
-    var unused =
+    var _ =
         store
             .put(List.of(data.randomPut()))
             .whenComplete(

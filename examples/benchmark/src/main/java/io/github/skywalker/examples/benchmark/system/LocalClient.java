@@ -37,7 +37,7 @@ public final class LocalClient extends ClientEndpoint {
 
   @Override
   public void read(int group, Done done) {
-    var unused =
+    var _ =
         handles
             .get(group)
             .query(question, consistency)

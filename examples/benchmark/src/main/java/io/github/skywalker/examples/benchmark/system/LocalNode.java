@@ -181,7 +181,7 @@ public final class LocalNode extends LoadedEndpoint {
 
   @Override
   public void read(int group, Done done) {
-    var unused =
+    var _ =
         LocalReplica.of(node, ids[group])
             .readBarrier(consistency)
             .whenComplete((instance, failed) -> {
@@ -202,7 +202,7 @@ public final class LocalNode extends LoadedEndpoint {
   @Override
   public void handOverToFirst() {
     // The caller checks the effect.
-    var unused = node.control().local().moveMaster(ids[0], nodeId(1)).join();
+    var _ = node.control().local().moveMaster(ids[0], nodeId(1)).join();
   }
 
   /** See {@link RemoteNode#groupsWithoutSuccessor}. */

@@ -24,7 +24,7 @@ interface Proposer {
     }
     TypedGroup<byte[], byte[], byte[]> typed = TypedCounter.CODECS.on(handle);
     return (value, done) -> {
-      var unused = typed.propose(value).handle((result, failure) -> end(done, failure));
+      var _ = typed.propose(value).handle((result, failure) -> end(done, failure));
     };
   }
 

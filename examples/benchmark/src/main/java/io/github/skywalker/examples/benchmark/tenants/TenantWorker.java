@@ -177,7 +177,7 @@ public final class TenantWorker {
     for (int i = 0; i < groups; i++) {
       int group = i;
       window.acquireUninterruptibly();
-      var unused =
+      var _ =
           client
               .create(group)
               .thenAccept(exists -> {
@@ -201,7 +201,7 @@ public final class TenantWorker {
 
   private double idle() throws IOException {
     pause(warmup.dividedBy(2));
-    var unused = processorLap();
+    var _ = processorLap();
     long began = System.nanoTime();
     pause(duration);
     return 100.0 * processorLap().totalNanos() / (System.nanoTime() - began);
@@ -218,8 +218,8 @@ public final class TenantWorker {
 
   private double afterWarmup(TenantSystem.Tenants client, int targets, Duration time)
       throws IOException {
-    var unusedFigures = write(client, targets, MANY, time);
-    var unusedTimes = processorLap();
+    var _ = write(client, targets, MANY, time);
+    var _ = processorLap();
     TenantLoad.Figures figures = write(client, targets, MANY, duration);
     nodeTimes = processorLap();
     writes = figures.executed();

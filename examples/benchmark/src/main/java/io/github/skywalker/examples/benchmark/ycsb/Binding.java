@@ -89,7 +89,7 @@ final class Binding extends DB {
       } else {
         CompletableFuture<T> started = operation.get();
         places.acquireUninterruptibly();
-        var unused = started.thenAccept(receiver).whenComplete((done, failure) -> end(failure));
+        var _ = started.thenAccept(receiver).whenComplete((done, failure) -> end(failure));
       }
       return Status.OK;
     } catch (RuntimeException failure) {

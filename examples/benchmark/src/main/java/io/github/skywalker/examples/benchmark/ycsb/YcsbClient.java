@@ -87,7 +87,7 @@ final class YcsbClient {
         Stream.generate(() -> client(binding, true, workload, UNLIMITED))
             .limit(window == 0 ? threads : 1)
             .toList();
-    var unused = measurements.getSummary(); // Begins a new interval.
+    var _ = measurements.getSummary(); // Begins a new interval.
     long cpuBefore = StoreWorker.cpuNanos();
     long begun = System.nanoTime();
     List<Thread> running = start(clients);

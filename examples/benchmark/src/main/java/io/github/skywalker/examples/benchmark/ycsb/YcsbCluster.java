@@ -34,7 +34,7 @@ public final class YcsbCluster implements Closeable {
 
   /** Creates a layout, and inserts all records. */
   public void load(String layout) throws IOException {
-    var unused = ask(YcsbWorker.LOAD, layout);
+    var _ = ask(YcsbWorker.LOAD, layout);
   }
 
   /** See {@link YcsbClient#run}. */

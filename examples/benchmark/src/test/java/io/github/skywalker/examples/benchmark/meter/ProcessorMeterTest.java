@@ -61,7 +61,7 @@ final class ProcessorMeterTest {
     thread(1, "java", 1_000);
     Path ending = thread(2, "C2 CompilerThre", 5_000);
     totalNanos = 6_000;
-    var unused = meter.lap();
+    var _ = meter.lap();
 
     thread(1, "java", 1_001);
     Files.move(ending, process.resolve("ended"));

@@ -72,7 +72,7 @@ public final class RedisClient implements Servers.Connection {
         }
         if (token != null) {
           // A server that needs no token may know none. The others refuse an operator's commands.
-          var unused = client.logIn(AdminToken.USER, token.read());
+          var _ = client.logIn(AdminToken.USER, token.read());
         }
       } catch (IOException failure) {
         client.close();

@@ -127,7 +127,7 @@ final class Call {
   /** Checks the timeout, if this is a blocking command. */
   void checkTimeout() {
     if (command.isBlocking()) {
-      var unused = command.timeoutMillis(words);
+      var _ = command.timeoutMillis(words);
     }
   }
 

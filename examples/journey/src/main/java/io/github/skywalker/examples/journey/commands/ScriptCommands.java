@@ -141,7 +141,7 @@ final class ScriptCommands {
   /** Stores the script of SCRIPT LOAD, and returns its SHA-1. */
   private String load(byte[] source) {
     String sha = shaOf(source);
-    var unused = compile(sha, source);
+    var _ = compile(sha, source);
     keys.scripts().load(sha, source);
     return sha;
   }

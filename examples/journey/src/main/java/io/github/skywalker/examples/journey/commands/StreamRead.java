@@ -168,9 +168,9 @@ final class StreamRead {
         call.require(
             !call.isInScript,
             "ERR " + call.shown(0) + " command is not allowed with BLOCK option from scripts");
-        var unused = timeout(words[i + 1]);
+        var _ = timeout(words[i + 1]);
       } else if (call.has(i, "count")) {
-        var unused = call.integer(i + 1);
+        var _ = call.integer(i + 1);
       } else if (!hasGroups) {
         throw new CommandException(
             "ERR The "

@@ -197,7 +197,7 @@ final class Parts {
   /** Deletes all parts of a container. Cached ones stay until they are evicted. */
   void deleteAll(long id, long containerBytes) {
     records.beforeReading(Ints.saturatedCast(containerBytes)); // A deletion reads the first parts.
-    var unused = takeAllDirty(id);
+    var _ = takeAllDirty(id);
     if (firstNewId != 0 && (id < firstNewId || id >= RESERVED_IDS)) {
       deleted.add(id);
     } else {

@@ -113,7 +113,7 @@ public final class StoredScripts {
 
   /** Stores a script until {@link #clear}. */
   public void load(String sha, byte[] text) {
-    var unused = add(sha, text);
+    var _ = add(sha, text);
     forgetUse(sha);
   }
 

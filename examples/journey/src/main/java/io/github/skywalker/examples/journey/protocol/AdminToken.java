@@ -61,7 +61,7 @@ public final class AdminToken {
       return null;
     }
     AdminToken token = new AdminToken(file.toAbsolutePath());
-    var unused = token.read();
+    var _ = token.read();
     return token;
   }
 

@@ -139,7 +139,7 @@ final class Pipeline {
           }
         }
       }
-      var unused =
+      var _ =
           command
               .source()
               .readLater(batch.stream().map(read -> read.command).toList())
@@ -382,7 +382,7 @@ final class Pipeline {
     Pending command = new Pending(0);
     add(command);
     holdLater();
-    var unused =
+    var _ =
         result
             .exceptionally(
                 failure -> Reply.error("ERR " + Throwables.getRootCause(failure).getMessage()))

@@ -57,7 +57,7 @@ final class Presence implements AutoCloseable {
   /** Begins the checks, when the client port is open. */
   void start(InetSocketAddress port) {
     long nanos = lease.toNanos() / CHECKS_IN_A_LEASE;
-    var unused = thread.scheduleWithFixedDelay(() -> check(port), 0, nanos, TimeUnit.NANOSECONDS);
+    var _ = thread.scheduleWithFixedDelay(() -> check(port), 0, nanos, TimeUnit.NANOSECONDS);
   }
 
   /** Returns the stay for a new connection. If it is over, the caller must close the connection. */

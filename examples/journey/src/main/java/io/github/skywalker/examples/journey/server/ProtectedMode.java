@@ -64,7 +64,7 @@ final class ProtectedMode extends ChannelInboundHandlerAdapter {
   private void refuse(ChannelHandlerContext context) {
     if (!isRefused) {
       isRefused = true;
-      var unused =
+      var _ =
           context
               .writeAndFlush(Unpooled.copiedBuffer(DENIED, US_ASCII))
               .addListener(ChannelFutureListener.CLOSE);

@@ -50,7 +50,7 @@ final class RedisProtocol implements ClientPort.Protocol {
     }
     Stay stay = services.presence.stay();
     if (stay.isOver()) {
-      var unused = client.close();
+      var _ = client.close();
       return;
     }
     services.statistics.add(Statistics.Counter.TOTAL_CONNECTIONS_RECEIVED, 1);

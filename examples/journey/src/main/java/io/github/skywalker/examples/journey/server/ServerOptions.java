@@ -97,7 +97,7 @@ public record ServerOptions(
       throw new IllegalArgumentException(
           "--master-priority must be between -100 and 100; got " + masterPriority);
     }
-    var unused = new ClusterName(groups, name); // Checks the name.
+    var _ = new ClusterName(groups, name); // Checks the name.
   }
 
   /** Returns the options of a founding member, from the words of the command line. */

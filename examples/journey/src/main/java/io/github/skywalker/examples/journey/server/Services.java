@@ -171,7 +171,7 @@ final class Services implements KeyspaceListener, AutoCloseable {
             }
           }
         };
-    var unused = monitor.scheduleWithFixedDelay(guarded, millis, millis, TimeUnit.MILLISECONDS);
+    var _ = monitor.scheduleWithFixedDelay(guarded, millis, millis, TimeUnit.MILLISECONDS);
   }
 
   private void observe() {

@@ -32,7 +32,7 @@ public final class DatabaseDirectory {
   /** Opens the database of a group, and converts that of an earlier version if there is one. */
   public Database open(int group) throws IOException {
     Path libraries = directory.resolve("native");
-    var unused = SharedEngine.get(libraries.resolve("rocksdb"));
+    var _ = SharedEngine.get(libraries.resolve("rocksdb"));
     Database database = Database.open(directory.resolve("group-" + group), group, groups);
     try {
       if (conversion(group).isNeeded()) {
@@ -66,7 +66,7 @@ public final class DatabaseDirectory {
    * its former number for the part of its log from before the conversion.
    */
   Database openManaged(int id, OptionalInt staticGroup, long cacheBytes) throws IOException {
-    var unused = SharedEngine.get(directory.resolve("native").resolve("rocksdb"));
+    var _ = SharedEngine.get(directory.resolve("native").resolve("rocksdb"));
     Path place = directory.resolve("group-" + id);
     return staticGroup.isPresent()
         ? Database.open(place, staticGroup.getAsInt(), groups, cacheBytes)

@@ -214,7 +214,7 @@ public final class Store implements AutoCloseable {
       CompletableFuture<Void> earlier = started;
       started =
           new CompletableFuture<Void>().completeOnTimeout(null, START_SECONDS, TimeUnit.SECONDS);
-      var unused = started.thenAccept(earlier::complete);
+      var _ = started.thenAccept(earlier::complete);
       upkeep.wake();
     }
   }

@@ -163,7 +163,7 @@ public final class Upkeep implements AutoCloseable {
    */
   private void reportFailure(int group, Database database) {
     if (!database.isUsable()) {
-      var unused =
+      var _ =
           LocalReplica.of(node, group)
               .read(ReadConsistency.LOCAL, Executors.callable(database::requireUsable));
     }

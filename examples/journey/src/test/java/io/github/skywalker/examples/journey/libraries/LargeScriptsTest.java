@@ -64,7 +64,7 @@ class LargeScriptsTest {
   private static String run(int port, String phase) throws Exception {
     Process process =
         Programs.start(Map.of(), "node", "bullmq_large.js", "" + port, "" + JOBS, phase);
-    var unused =
+    var _ =
         process
             .onExit()
             .orTimeout(20, TimeUnit.MINUTES)

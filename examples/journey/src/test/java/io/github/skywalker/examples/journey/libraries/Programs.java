@@ -42,7 +42,7 @@ public final class Programs {
   /** Like {@link #run(String)}, with another time limit. */
   public static String run(String line, Duration limit) throws IOException, InterruptedException {
     Process process = new ProcessBuilder(line.trim().split(" +")).redirectErrorStream(true).start();
-    var unused =
+    var _ =
         process
             .onExit()
             .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)

@@ -60,7 +60,7 @@ class OperatorsTest {
     Operations.ALL.forEach(each -> commands.addAll(List.of(OperationWords.of(each), each.name())));
     commands.removeAll(List.of("MEMBERS", "members", "MASTER", "HEALTH", "health"));
     for (String login : List.of("AUTH secret", "HELLO 3 AUTH default secret")) {
-      var unused = client.ask(login.split(" ", 0));
+      var _ = client.ask(login.split(" ", 0));
       for (String command : commands) {
         expect("JOURNEY " + command, "NOPERM");
       }
@@ -82,7 +82,7 @@ class OperatorsTest {
     for (String change : List.of("AUTH secret", "RESET")) {
       expect("AUTH operator " + TOKEN, "OK");
       expect("JOURNEY RESHARD many", "must be an integer");
-      var unused = client.call(change);
+      var _ = client.call(change);
       expect("JOURNEY RESHARD many", change.equals("RESET") ? "NOAUTH" : "NOPERM");
     }
   }

@@ -148,7 +148,7 @@ class DatabaseDiskTest {
   @Test
   @Tag("extended")
   void theEndOfAManagedReplicaEndsAWriteThatWaitsForSpace() throws Exception {
-    var unused = SharedEngine.get(null); // A native library on the volume would keep it mounted.
+    var _ = SharedEngine.get(null); // A native library on the volume would keep it mounted.
     try (SmallMount disk = SmallMount.at(directory, 512)) {
       ManagedReplica replica =
           ManagedReplica.open(

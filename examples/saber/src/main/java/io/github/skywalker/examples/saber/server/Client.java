@@ -357,7 +357,7 @@ final class Client implements LocalClients.Receiver {
   /** Takes no further requests until the outcome of this one is known. */
   private void await(Request request, CompletableFuture<Code> outcome) {
     phase = Phase.WAITING;
-    var unused =
+    var _ =
         outcome.whenComplete((code, failure) -> {
           synchronized (server.machine()) {
             if (failure != null) {

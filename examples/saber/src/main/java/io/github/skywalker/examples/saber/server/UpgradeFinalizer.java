@@ -29,12 +29,12 @@ final class UpgradeFinalizer implements AutoCloseable {
 
   /** Begins when the node is ready, because it must know the present members. */
   void start() {
-    var unused = node.ready().thenRun(this::attempt);
+    var _ = node.ready().thenRun(this::attempt);
   }
 
   private void attempt() {
     if (!closed && !node.formats().isFinalized()) {
-      var unused =
+      var _ =
           node.control()
               .finalizeUpgrade()
               .whenComplete((formats, failure) -> {

@@ -65,7 +65,7 @@ record WaitingRoom(Settings settings, Lobby lobby)
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       LoggerFactory.getLogger(WaitingRoom.class).debug("Closing a connection", cause);
-      var unused = context.close();
+      var _ = context.close();
     }
   }
 }

@@ -59,7 +59,7 @@ class GuaranteesTest {
   private static CountDownLatch holdBack(int server) throws InterruptedException {
     CountDownLatch held = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
-    var unused =
+    var _ =
         LocalReplica.of(cluster.node(server), 0)
             .read(
                 ReadConsistency.LOCAL,

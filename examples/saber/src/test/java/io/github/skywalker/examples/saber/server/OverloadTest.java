@@ -67,7 +67,7 @@ class OverloadTest {
             MILLISECONDS.sleep(TIMEOUT + 2000);
             return true;
           });
-      var unused =
+      var _ =
           LocalReplica.of(cluster.node(1), 0)
               .read(ReadConsistency.LOCAL, Executors.callable(delay));
       delay.get();

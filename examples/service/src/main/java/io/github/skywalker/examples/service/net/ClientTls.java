@@ -53,7 +53,7 @@ public final class ClientTls implements AutoCloseable {
   private ClientTls(TlsFiles files, ClientAuth certificates) {
     this.certificates = certificates;
     this.files = files;
-    var unused =
+    var _ =
         reader.scheduleWithFixedDelay(
             this::refresh, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
   }
@@ -92,7 +92,7 @@ public final class ClientTls implements AutoCloseable {
       connections.remove(connection); // The handshake has allowed a client without a certificate.
     } catch (CertificateException invalid) {
       logOnce("Closed a connection whose certificate is no longer valid: " + invalid.getMessage());
-      var unused = connection.close();
+      var _ = connection.close();
     }
   }
 

@@ -57,7 +57,7 @@ final class ClientTlsTest {
     TlsOptions files = issue("server");
     try (ClientTls tls = ClientTls.start(files)) {
       EmbeddedChannel connection = connect(tls);
-      var unused = issue("server");
+      var _ = issue("server");
       tls.refresh();
       assertTrue(connection.isOpen(), "A renewal of the server's certificate interrupts no call");
 

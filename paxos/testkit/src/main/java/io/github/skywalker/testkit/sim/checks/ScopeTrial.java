@@ -25,7 +25,7 @@ final class ScopeTrial {
     int shift = scope == MachineScope.STATELESS ? 0 : 1;
     for (ReplicaStates.Result each : calls) {
       MachineCall call = each.call();
-      var unused =
+      var _ =
           call.inGroup(call.group() + shift)
               .make(machine, (byte) -1, each.effects().forRepetition());
     }

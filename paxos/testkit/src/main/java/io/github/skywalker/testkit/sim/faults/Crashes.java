@@ -175,7 +175,7 @@ public final class Crashes {
     SimProcess process = host.process();
     figures.count(isBusy(host) ? "stops in good order" : "stops of idle nodes");
     trace.event(host.id(), "begins to close");
-    var unused =
+    var _ =
         process
             .closing()
             .close()

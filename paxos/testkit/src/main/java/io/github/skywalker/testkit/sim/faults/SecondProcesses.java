@@ -111,7 +111,7 @@ final class SecondProcesses {
       process.run(
           "a command",
           () -> {
-            var unused = process.api().control().catalog().resumeMoves().thenRun(this::executed);
+            var _ = process.api().control().catalog().resumeMoves().thenRun(this::executed);
           });
       return;
     }

@@ -114,7 +114,7 @@ public class CatalogOperator {
     SimProcess process = host.process();
     script.fabric.trace().line(host.id(), "is called: %s", what);
     calling.add(process);
-    var unused =
+    var _ =
         call.apply(process.api())
             .whenComplete((result, failure) -> {
               calling.remove(process);

@@ -245,7 +245,7 @@ public final class Clients {
     }
     Bounds bounds = host.process().bounds();
     bounds.reading(group);
-    var unused =
+    var _ =
         LocalReplica.of(host.process().api(), group)
             .readBarrier(consistency)
             .whenComplete((instance, fault) -> {
@@ -273,7 +273,7 @@ public final class Clients {
       operation.expectedVersion = seen.version();
       operation.steps = steps;
       boolean force = random.nextInt(8) == 0;
-      var unused =
+      var _ =
           node.control()
               .changeMembership(group, seen.version(), steps, force)
               .thenAccept(result -> results.change(operation, result.toProposeResult()));
@@ -346,7 +346,7 @@ public final class Clients {
     Operation operation = operations.add(Operation.Kind.RETIREMENT, process, group, 0);
     figures.count("retirements asked");
     Node node = process.api();
-    var unused =
+    var _ =
         (successor == 0
                 ? node.control().local().retireMaster(group)
                 : node.control().local().moveMaster(group, successor))

@@ -91,7 +91,7 @@ public final class Operator {
     if (process.api().groups().contains(group)) {
       return; // The node has restarted with the group.
     }
-    var unused =
+    var _ =
         process
             .api()
             .control()
@@ -147,7 +147,7 @@ public final class Operator {
       scheduler.after(RETRY_NANOS, () -> removeAt(host, group, again));
       return;
     }
-    var unused =
+    var _ =
         process
             .api()
             .control()
@@ -167,7 +167,7 @@ public final class Operator {
 
   /** Tries to create a group again that was removed from the node. The node must refuse. */
   private void createRemoved(SimProcess process, int group) {
-    var unused =
+    var _ =
         process
             .api()
             .control()

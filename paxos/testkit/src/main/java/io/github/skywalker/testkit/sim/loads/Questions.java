@@ -69,7 +69,7 @@ public final class Questions {
   private void ask(
       Host host, HostedMachines.Key key, byte[] question, ReadConsistency consistency) {
     long required = consistency == ReadConsistency.LOCAL ? 0 : hosted.statesOf(key).lastInstance();
-    var unused =
+    var _ =
         Script.node(host)
             .query(key.group(), Payload.carrying(0, question), consistency)
             .thenAccept(answer -> {

@@ -298,7 +298,7 @@ public final class RoutedClients {
   }
 
   private void then(CompletableFuture<ProposeResult> result, ProposeCallback callback) {
-    var unused =
+    var _ =
         result
             .thenAccept(callback::done)
             .exceptionally(fault -> {
@@ -319,7 +319,7 @@ public final class RoutedClients {
                 group,
                 0,
                 result -> {
-                  var unused =
+                  var _ =
                       result.status() == Status.OK
                           ? done.complete(null)
                           : done.completeExceptionally(
@@ -338,7 +338,7 @@ public final class RoutedClients {
     int least = consistency == ReadConsistency.LOCAL ? 0 : history.executions();
     SimProcess process = host.process();
     asking.add(process);
-    var unused =
+    var _ =
         process
             .api()
             .query(group, new byte[0], consistency)

@@ -88,7 +88,7 @@ public final class ExperimentRunner {
     if (run.result().failure() != null) {
       Shrinker shrinker =
           new Shrinker(run, reduction -> play(number, experiment, reduction), MAX_EVENTS, MAX_RUNS);
-      var unused = shrinker.shrink();
+      var _ = shrinker.shrink();
       run = shrinker.smallest();
     } else if (run.missingEffect() != null) { // A smaller run would lack effects too.
       return new Result(run.missingEffect(), List.of(), run.result().figures());

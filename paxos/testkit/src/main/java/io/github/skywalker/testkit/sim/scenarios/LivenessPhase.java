@@ -516,7 +516,7 @@ final class LivenessPhase {
     for (Host host : core) {
       SimProcess process = host.process();
       processes.add(process);
-      var unused = process.closing().close().thenRun(() -> ended.add(process));
+      var _ = process.closing().close().thenRun(() -> ended.add(process));
     }
     await(
         LIMIT_FACTOR * swarm.longestNanos(),

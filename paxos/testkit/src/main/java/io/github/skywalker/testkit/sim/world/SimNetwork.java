@@ -336,7 +336,7 @@ public final class SimNetwork implements Network {
   void admits(SimNetwork other, BiConsumer<SimNetwork, Hello> onRefusal, Consumer<Boolean> answer) {
     Hello hello = other.hello(id());
     long reported = fabric.starts().reportedTo(this, other.id());
-    var unused =
+    var _ =
         admission
             .admit(hello)
             .whenComplete((verdict, fault) ->

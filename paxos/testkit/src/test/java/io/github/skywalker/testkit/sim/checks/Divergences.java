@@ -223,7 +223,7 @@ public final class Divergences {
     if (!corrected.contains(group)) {
       return;
     }
-    var unused =
+    var _ =
         Script.node(host)
             .query(group, QUESTION.getBytes(US_ASCII), ReadConsistency.LINEARIZABLE)
             .thenAccept(answer -> {

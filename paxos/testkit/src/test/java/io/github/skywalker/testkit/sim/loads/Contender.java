@@ -90,7 +90,7 @@ public final class Contender {
   }
 
   private void announce() {
-    var unused =
+    var _ =
         coordination
             .map()
             .put(LIVING + name, "", Expiry.WITH_LEASE)
@@ -132,7 +132,7 @@ public final class Contender {
         () -> {
           if (isBusy) {
             runningLoads++;
-            var unused =
+            var _ =
                 load.get()
                     .whenComplete((none, failure) -> {
                       runningLoads--;

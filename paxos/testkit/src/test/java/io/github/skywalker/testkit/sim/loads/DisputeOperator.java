@@ -216,7 +216,7 @@ public final class DisputeOperator {
     }
     SimProcess process = host.process();
     calls.put(group, process);
-    var unused =
+    var _ =
         process
             .api()
             .control()
@@ -290,7 +290,7 @@ public final class DisputeOperator {
       return;
     }
     Runnable hasNamed = divergences.naming(named, group);
-    var unused =
+    var _ =
         Script.node(host)
             .control()
             .resolveDispute(group, named)

@@ -339,7 +339,7 @@ public final class ReleaseOperator {
     }
     calls.add(call);
     script.fabric.trace().line(host.id(), "[%d] is called: %s", call.group, name);
-    var unused =
+    var _ =
         action
             .apply(process.api().control())
             .whenComplete((result, failure) -> {

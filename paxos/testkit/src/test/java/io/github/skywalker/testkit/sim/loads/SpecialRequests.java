@@ -167,7 +167,7 @@ public final class SpecialRequests {
     int[] waiting = {1 + random.nextInt(MAX_BURST)};
     for (int left = waiting[0]; left > 0; left--) {
       int number = clients.announce(group.id, client, 0, false);
-      var unused =
+      var _ =
           client
               .propose(group.name, Payload.of(number, 0))
               .thenAccept(result -> {

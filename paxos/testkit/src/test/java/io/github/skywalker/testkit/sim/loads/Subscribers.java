@@ -190,7 +190,7 @@ public final class Subscribers {
     GroupFeed feed = home.feeds.group(group);
     ReadConsistency consistency =
         random.nextBoolean() ? ReadConsistency.LOCAL : ReadConsistency.LINEARIZABLE;
-    var unused =
+    var _ =
         feed.query(new byte[1], consistency)
             .whenComplete((answer, failure) -> {
               script
@@ -213,7 +213,7 @@ public final class Subscribers {
 
   /** Lets the consumer begin in a group whose first events are deleted. */
   private void skipDeletedEvents(Home home, String group) {
-    var unused =
+    var _ =
         home.feeds
             .group(group)
             .status()
@@ -251,7 +251,7 @@ public final class Subscribers {
       }
       isCommitting = true;
       requested.merge(group, position.number(), Math::max);
-      var unused =
+      var _ =
           home.feeds
               .group(group)
               .commit(CONSUMER, position)
@@ -293,7 +293,7 @@ public final class Subscribers {
     FeedSubscription subscription =
         feed.withPrefix(prefix.getBytes(UTF_8)).deliverOn(executor).listen(listener);
     running.add(new Running(home, group, listener, subscription));
-    var unused =
+    var _ =
         subscription
             .ended()
             .whenComplete((none, failure) -> {
@@ -337,7 +337,7 @@ public final class Subscribers {
     FeedSubscription subscription =
         home.feeds.type(ManagedHosts.TYPE).deliverOn(executorOn(home, random)).mirror(mirror);
     mirrors.add(new Mirroring(home, mirror, subscription));
-    var unused =
+    var _ =
         subscription
             .ended()
             .whenComplete((none, failure) -> {

@@ -171,7 +171,7 @@ final class BalancersRun {
   }
 
   private Status statusOf(CompletableFuture<ProposeResult> result) {
-    var unused = cluster.succeeds("a proposal", result);
+    var _ = cluster.succeeds("a proposal", result);
     return result.join().status();
   }
 
@@ -214,7 +214,7 @@ final class BalancersRun {
     List<Tenant> replicated = tenants.subList(0, HOSTS);
     cluster.part(List.of(relay), cluster.runningExcept(List.of(relay)));
     // The balancer may choose the same node several times.
-    var unused = cluster.call("a query past a cut node", () -> client.query(tenants.get(0).name));
+    var _ = cluster.call("a query past a cut node", () -> client.query(tenants.get(0).name));
     use(replicated);
     cluster.heal();
     use(tenants);

@@ -356,7 +356,7 @@ final class BugsRun {
   /** Counts the result of a call about a host. The cluster may refuse each one. */
   private void call(Host host, String name, CompletableFuture<?> call) {
     note(host, "is the subject of: " + name);
-    var unused =
+    var _ =
         call.whenComplete((result, failure) -> {
           Object status = result instanceof ControlResult told ? told.status() : Status.OK;
           script.fabric.figures().count(name + ": " + (failure == null ? status : "failed"));

@@ -82,7 +82,7 @@ final class ClockJumps {
     correctClocks();
     reset();
     repeat(requests);
-    var unused = execute(0);
+    var _ = execute(0);
     // The ids that were in the future become valid again.
     checkpoint();
     setClocks(hosts, aheadAt - trueMillis());
@@ -210,7 +210,7 @@ final class ClockJumps {
 
   private void repeat(List<Request> requests) {
     for (Request request : requests) {
-      var unused = answer(done -> send(request, done));
+      var _ = answer(done -> send(request, done));
       script.fabric.figures().count("requests repeated after a reset");
     }
   }
@@ -335,7 +335,7 @@ final class ClockJumps {
   }
 
   private static void thenCall(CompletableFuture<ControlResult> future, ProposeCallback done) {
-    var unused = future.thenApply(ControlResult::toProposeResult).thenAccept(done::done);
+    var _ = future.thenApply(ControlResult::toProposeResult).thenAccept(done::done);
   }
 
   private Host any() {

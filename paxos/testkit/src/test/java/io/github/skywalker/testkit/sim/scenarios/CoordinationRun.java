@@ -144,7 +144,7 @@ final class CoordinationRun {
     switch (random.nextInt(9)) {
       case 0 -> victim.process.kill();
       case 1 -> {
-        var unused = victim.coordination.closeAsync().thenRun(victim.process::kill);
+        var _ = victim.coordination.closeAsync().thenRun(victim.process::kill);
         contenders.remove(victim);
       }
       case 2, 3 -> {
@@ -301,7 +301,7 @@ final class CoordinationRun {
     cluster.settle();
 
     Contender closed = leader().orElseThrow();
-    var unused = closed.coordination.closeAsync().thenRun(closed.process::kill);
+    var _ = closed.coordination.closeAsync().thenRun(closed.process::kill);
     contenders.remove(closed);
     within(AT_ONCE, "an orderly close hands over at once", () -> leader().isPresent());
     within(AT_ONCE, "a close ends", () -> !closed.process.isAlive());

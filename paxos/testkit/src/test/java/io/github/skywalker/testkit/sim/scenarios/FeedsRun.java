@@ -203,7 +203,7 @@ final class FeedsRun {
             .forConsumer(ABSENT_CONSUMER)
             .deliverOn(task -> script.fabric.scheduler().after(0, task))
             .listen(event -> {});
-    var unused =
+    var _ =
         subscription
             .started()
             .whenComplete((none, failure) ->

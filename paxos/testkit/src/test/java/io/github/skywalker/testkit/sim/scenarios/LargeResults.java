@@ -76,7 +76,7 @@ final class LargeResults {
 
   void limit(Host host, NodeOptions.Builder node) {
     if (hosts.contains(host)) {
-      var unused = node.maxResultBytes(MAX_HEAP_BYTES).maxBacklogBytes(MAX_HEAP_BYTES);
+      var _ = node.maxResultBytes(MAX_HEAP_BYTES).maxBacklogBytes(MAX_HEAP_BYTES);
     }
   }
 

@@ -272,7 +272,7 @@ final class Orchestrator {
       return;
     }
     script.fabric.trace().event(host.id(), "begins to close");
-    var unused =
+    var _ =
         process
             .closing()
             .close()

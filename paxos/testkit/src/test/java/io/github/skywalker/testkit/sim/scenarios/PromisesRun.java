@@ -232,7 +232,7 @@ final class PromisesRun {
     emit("replaced", 1);
     emit("later", 12);
     mayCrash();
-    var unused = feedOfType().forConsumer(CONSUMER).listen(index);
+    var _ = feedOfType().forConsumer(CONSUMER).listen(index);
     awaitKeys(index);
   }
 
@@ -242,7 +242,7 @@ final class PromisesRun {
     emitted.remove("flooded");
     mayCrash();
     Index index = new Index();
-    var unused = feedOfType().after(Map.of()).listen(index);
+    var _ = feedOfType().after(Map.of()).listen(index);
     cluster.await("the error of a group", () -> index.failed.contains("flooded"));
     emit("whole", 1);
     awaitKeys(index);
@@ -258,7 +258,7 @@ final class PromisesRun {
             .filter(host -> LocalReplica.of(Script.node(host), idOf("sender")).report().isMaster())
             .findFirst()
             .orElseThrow();
-    var unused =
+    var _ =
         Script.node(master).propose(idOf("sender"), "send target 0 doubtful".getBytes(UTF_8));
     while (!receivers.containsKey("doubtful")) {
       script.pass(script.swarm.hopNanos / 8);
@@ -288,7 +288,7 @@ final class PromisesRun {
     List.of("halted", "healthy", "target").forEach(this::create);
     String large = " " + "x".repeat(2 << 10);
     run("halted", "send target 2 stuck" + large); // The target lacks this version.
-    var unused = Script.node(any()).propose(idOf("halted"), "throw".getBytes(UTF_8));
+    var _ = Script.node(any()).propose(idOf("halted"), "throw".getBytes(UTF_8));
     cluster.await(
         "a halted sender",
         () ->

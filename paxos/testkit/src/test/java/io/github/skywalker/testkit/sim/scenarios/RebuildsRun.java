@@ -374,7 +374,7 @@ final class RebuildsRun {
     table.isSkipping = true;
 
     long before = table.report(robust).appliedUpTo();
-    var unused = table.propose(robust, Kind.PUT, KEYS, ROW_BYTES);
+    var _ = table.propose(robust, Kind.PUT, KEYS, ROW_BYTES);
     cluster.await("the bad command", () -> table.report(robust).appliedUpTo() > before);
     cluster.pass(2);
     table.checkpoint(robust);

@@ -136,7 +136,7 @@ final class ReleasesRun {
   private void proposeSome(SplittableRandom random, Host host, ReferenceExecution group) {
     for (int left = 1 + random.nextInt(MAX_BURST); left > 0; left--) {
       int required = random.nextInt(4) == 0 ? releases.version(host.process()) : 0;
-      var unused = propose(host, group, required, process -> false);
+      var _ = propose(host, group, required, process -> false);
     }
   }
 
@@ -144,7 +144,7 @@ final class ReleasesRun {
   private void proposeBad(SplittableRandom random, Host host, ReferenceExecution group) {
     for (int left = random.nextInt(6) == 0 ? 2 : 1; left > 0; left--) {
       proposeSome(random, host, group);
-      var unused = propose(host, group, 0, releases.drawBug(random, group));
+      var _ = propose(host, group, 0, releases.drawBug(random, group));
     }
     proposeSome(random, host, group);
   }
@@ -168,7 +168,7 @@ final class ReleasesRun {
     SimProcess process = host.process();
     BitSet before = group.acknowledged();
     asking.add(process);
-    var unused =
+    var _ =
         process
             .api()
             .query(group.group().group(), new byte[0], ReadConsistency.LINEARIZABLE)

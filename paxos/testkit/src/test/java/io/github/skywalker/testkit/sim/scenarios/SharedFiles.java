@@ -82,7 +82,7 @@ final class SharedFiles {
           script.write(host, count);
           acknowledged += count;
         }
-        var unused =
+        var _ =
             script.call("a checkpoint", () -> Script.node(host).control().local().checkpoint(0));
       }
     }

@@ -193,7 +193,7 @@ final class SilencesRun {
     int directions = 1 + script.random.nextInt(3);
     client.transport().silence((directions & 1) != 0, (directions & 2) != 0);
     if (script.random.nextBoolean()) {
-      var unused = client.propose(GROUP, new byte[1]);
+      var _ = client.propose(GROUP, new byte[1]);
     }
     int delivered = events.size();
     cluster.write(cluster.anyOf(hosts), group);

@@ -107,7 +107,7 @@ final class Sites {
         "read at " + where,
         done -> {
           bounds.reading(0);
-          var unused =
+          var _ =
               LocalReplica.of(Script.node(host), 0)
                   .readBarrier(ReadConsistency.LINEARIZABLE)
                   .whenComplete((instance, failure) -> {

@@ -143,7 +143,7 @@ final class SlowLink {
     int group = groupOfAnotherMaster();
     Master before = LocalReplica.of(node, group).master().orElseThrow();
     Host master = script.hosts.get(before.member().nodeId() - 1);
-    var unused = Script.node(master).control().local().moveMaster(group, lagging.id());
+    var _ = Script.node(master).control().local().moveMaster(group, lagging.id());
     script.await(
         "another master",
         () -> LocalReplica.of(node, group).master().filter(now -> !now.equals(before)).isPresent());

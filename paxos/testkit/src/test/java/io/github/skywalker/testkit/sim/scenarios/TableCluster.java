@@ -192,7 +192,7 @@ final class TableCluster {
     }
     ProposeResult result = future.join();
     if (result.status() == Status.OK && result.isOutputKnown() && !isRefusal(result)) {
-      var unused = kind == Kind.DELETE ? rows.remove(key) : rows.put(key, version);
+      var _ = kind == Kind.DELETE ? rows.remove(key) : rows.put(key, version);
     }
     return result;
   }

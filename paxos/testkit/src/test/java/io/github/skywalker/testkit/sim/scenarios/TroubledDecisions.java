@@ -61,7 +61,7 @@ final class TroubledDecisions {
 
   /** The overruled replicas then need a state beyond a command that only a skip can pass. */
   private void stopNamedMachine(Orchestrator orchestrator, RolloutFaults faults) {
-    var unused =
+    var _ =
         decide(orchestrator, faults, named -> requests.proposeBad(named, group().group().group()));
   }
 

@@ -180,7 +180,7 @@ final class ZonesRun {
 
   /** The first answer may come from any replica, and names the best one. */
   private void expectAnswerIn(String zone, ClientProcess client, ReadConsistency how) {
-    var unused = zoneOfAnswer(client, how);
+    var _ = zoneOfAnswer(client, how);
     String second = zoneOfAnswer(client, how);
     cluster.require(second.equals(zone), NEAREST, "%s answers %s, not %s", second, how, zone);
   }

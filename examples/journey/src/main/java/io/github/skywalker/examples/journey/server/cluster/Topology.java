@@ -71,7 +71,7 @@ public final class Topology {
 
   private void announce(String prefix, String value) {
     if (groups.hasSlots() && !isAnnouncing.getAndSet(true)) {
-      var unused =
+      var _ =
           note(prefix + node.self().nodeId(), value)
               .whenComplete((result, failure) -> isAnnouncing.set(false));
     }

@@ -59,7 +59,7 @@ final class Availability {
   }
 
   private void probe(int id) {
-    var unused =
+    var _ =
         node.control()
             .report(id, ClusterControl.GroupSelection.NONE)
             .handle((report, failure) ->

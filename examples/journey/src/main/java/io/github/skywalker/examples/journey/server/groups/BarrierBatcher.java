@@ -66,7 +66,7 @@ public final class BarrierBatcher {
       return;
     }
     isRunning = true;
-    var unused = group.barrier().thenAcceptAsync(error -> ended(readers, error.orElse(null)), loop);
+    var _ = group.barrier().thenAcceptAsync(error -> ended(readers, error.orElse(null)), loop);
   }
 
   private void ended(List<Reader> readers, @Nullable String error) {

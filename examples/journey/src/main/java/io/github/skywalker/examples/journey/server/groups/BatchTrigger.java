@@ -44,7 +44,7 @@ public final class BatchTrigger {
     if (expectsMore && passes++ < MAX_PASSES) {
       expectsMore = false;
       // Unlike a plain task, a scheduled one runs after the next pass over the sockets.
-      var unused = loop.schedule(this::check, 0, TimeUnit.NANOSECONDS);
+      var _ = loop.schedule(this::check, 0, TimeUnit.NANOSECONDS);
       return;
     }
     isDue = false;

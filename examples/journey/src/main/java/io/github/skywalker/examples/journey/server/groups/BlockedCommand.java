@@ -209,7 +209,7 @@ public final class BlockedCommand {
 
   private void send(MoveRegistry.Registration move, SessionUpdate.Action action) {
     isProposed = true;
-    var unused =
+    var _ =
         move.send(action).thenAcceptAsync(result -> answered(move, action, result), access.loop());
   }
 

@@ -42,7 +42,7 @@ public abstract class GroupAccess {
 
   private void flushLater() {
     // The event loop logs the failure of a plain task, but not that of a scheduled one.
-    var unused = loop.schedule(() -> loop.execute(this::flushAndRepeat), 1, TimeUnit.SECONDS);
+    var _ = loop.schedule(() -> loop.execute(this::flushAndRepeat), 1, TimeUnit.SECONDS);
   }
 
   private void flushAndRepeat() {

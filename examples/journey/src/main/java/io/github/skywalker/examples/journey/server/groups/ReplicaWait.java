@@ -80,7 +80,7 @@ public final class ReplicaWait {
   }
 
   private void askGroup(int id, long pauseMillis) {
-    var unused =
+    var _ =
         groups
             .acknowledgedUpTo(id)
             .whenCompleteAsync(
@@ -95,7 +95,7 @@ public final class ReplicaWait {
   }
 
   private void askNode(int id, long instance, int node, long pauseMillis) {
-    var unused =
+    var _ =
         has(node, id, instance)
             .thenAcceptAsync(
                 isCaughtUp -> {
@@ -113,7 +113,7 @@ public final class ReplicaWait {
   private void repeat(long pauseMillis, LongConsumer question) {
     if (!reply.isDone()) {
       long next = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
-      var unused =
+      var _ =
           access.loop().schedule(() -> question.accept(next), pauseMillis, TimeUnit.MILLISECONDS);
     }
   }

@@ -115,7 +115,7 @@ public final class GroupDirectory implements AutoCloseable {
             && watches.entrySet().stream()
                 .allMatch(
                     each -> each.getValue().hasFeed() && memberReplica(each.getKey()) != null);
-    var unused =
+    var _ =
         monitor.schedule(
             this::tickAndRepeat, isQuiet ? QUIET_TICK_MILLIS : TICK_MILLIS, TimeUnit.MILLISECONDS);
   }

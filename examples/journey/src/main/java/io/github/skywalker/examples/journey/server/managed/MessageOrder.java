@@ -164,7 +164,7 @@ final class MessageOrder {
     synchronized (this) {
       rounds++;
     }
-    var unused = groups.catchUp().thenAcceptAsync(this::ownersLearned, monitor);
+    var _ = groups.catchUp().thenAcceptAsync(this::ownersLearned, monitor);
   }
 
   private void ownersLearned(boolean haveAnswered) {
@@ -174,7 +174,7 @@ final class MessageOrder {
     }
     SlotMap owners = groups.map();
     boolean skipsNone = groups.haveMajorities();
-    var unused =
+    var _ =
         groups
             .catchUp()
             .thenAcceptAsync(

@@ -89,7 +89,7 @@ final class SlotProposer {
   }
 
   void pause(long millis) throws InterruptedException {
-    var unused = closed.await(millis, TimeUnit.MILLISECONDS);
+    var _ = closed.await(millis, TimeUnit.MILLISECONDS);
   }
 
   boolean isClosed() {

@@ -117,7 +117,7 @@ final class StaticLayout {
   }
 
   private void probe(int id) {
-    var unused =
+    var _ =
         node.control()
             .report(id, ClusterControl.GroupSelection.NONE)
             .handle((report, failure) ->

@@ -85,7 +85,7 @@ final class TopicFollower implements FeedListener {
     FeedSubscription added = feed.after(first).withPrefix(topic.prefix()).listen(this);
     phase = Phase.FOLLOWING;
     subscription = added;
-    var unused = added.ended().whenComplete((nothing, failure) -> ended(added, failure));
+    var _ = added.ended().whenComplete((nothing, failure) -> ended(added, failure));
   }
 
   /** Takes the end of a subscription. The library has logged its failure. */

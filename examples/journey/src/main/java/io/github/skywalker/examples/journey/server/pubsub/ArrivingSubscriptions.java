@@ -43,7 +43,7 @@ public final class ArrivingSubscriptions {
     var index = kind == SubscriptionKind.PATTERN ? patterns : channels;
     CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
     change(topics, topic -> index.put(topic, confirmed));
-    var unused =
+    var _ =
         confirmed
             .completeOnTimeout(false, PATIENCE_SECONDS, TimeUnit.SECONDS)
             .thenRun(() -> change(topics, topic -> index.remove(topic, confirmed)));

@@ -91,7 +91,7 @@ public final class ClientRegistry implements MoveRegistry, AutoCloseable {
   }
 
   public void start() {
-    var unused =
+    var _ =
         thread.scheduleWithFixedDelay(
             logging(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }

@@ -197,7 +197,7 @@ final class RoutedBatcher {
     } else if (result.longReplies() == 0) {
       distribute(part, replies, result.slots());
     } else {
-      var unused =
+      var _ =
           new LongReplyFetch(cluster, id, result.longReplies(), replies)
               .start()
               .thenAcceptAsync(whole -> distribute(part, whole, result.slots()), loop);

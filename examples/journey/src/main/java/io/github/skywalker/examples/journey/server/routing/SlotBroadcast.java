@@ -88,7 +88,7 @@ final class SlotBroadcast {
                 .map(map::serverOf)
                 .filter(group -> group != SlotMap.NO_GROUP)
                 .distinct();
-    var unused = executeIn(map, groups.boxed().toList()).thenAccept(this::ended);
+    var _ = executeIn(map, groups.boxed().toList()).thenAccept(this::ended);
   }
 
   private void ended(List<Part> parts) {
@@ -108,7 +108,7 @@ final class SlotBroadcast {
       result.complete(replies);
     } else {
       cluster.hurry(SlotScope.EACH);
-      var unused =
+      var _ =
           access
               .loop()
               .schedule(() -> round(false), SlotRouter.RETRY_MILLIS, TimeUnit.MILLISECONDS);

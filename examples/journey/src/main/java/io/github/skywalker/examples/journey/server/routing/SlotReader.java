@@ -88,7 +88,7 @@ final class SlotReader implements ReadSource {
         return;
       }
       isRunning = true;
-      var unused =
+      var _ =
           query(RoutedReads.encode(Lists.transform(batch, Series::reads)))
               .whenCompleteAsync((answer, failure) -> ended(batch, answer, failure), loop);
     }
@@ -262,14 +262,14 @@ final class SlotReader implements ReadSource {
     Runnable retry =
         () -> {
           cluster.hurry(read.scope());
-          var unused =
+          var _ =
               loop.schedule(
                   () -> ask(read, deadline, reply), SlotRouter.RETRY_MILLIS, TimeUnit.MILLISECONDS);
         };
     if (System.nanoTime() - deadline > 0) {
       reply.complete(EncodedReply.of(Reply.error(SlotRouter.NOT_SERVED)));
     } else if (group != SlotMap.NO_GROUP) {
-      var unused =
+      var _ =
           readIn(map.id(group), List.of(read))
               .thenAccept(answered ->
                   answered.replies().stream().findFirst().ifPresentOrElse(reply::complete, retry));

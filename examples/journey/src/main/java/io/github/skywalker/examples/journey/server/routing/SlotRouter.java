@@ -239,7 +239,7 @@ final class SlotRouter implements CommandSink {
 
   private void retryLater(Lane lane) {
     if (stalled.isEmpty()) {
-      var unused = loop.schedule(this::retry, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = loop.schedule(this::retry, RETRY_MILLIS, TimeUnit.MILLISECONDS);
     }
     stalled.add(lane);
   }

@@ -195,7 +195,7 @@ public final class ClientState {
         .eventLoop()
         .execute(() -> {
           if (!isSubscribed() || isBlocked || connection.isWriting()) {
-            var unused = channel.close();
+            var _ = channel.close();
           }
         });
   }

@@ -221,7 +221,7 @@ public final class LedgerService implements ServerService {
     try {
       for (int node = 1; node <= settings.nodes(); node++) {
         AdminPort port = new AdminPort(addresses, node, ANSWER_MILLIS);
-        var unused = port.get("/health/ready");
+        var _ = port.get("/health/ready");
         List<JsonObject> report = rows(port.get("/operations/report?node=" + idOf(node)));
         if (report.stream().filter(LedgerService::votes).count() != groups.size() + 1L) {
           return "node " + node + " reports " + report;

@@ -56,7 +56,7 @@ final class NamedConsumer {
   void register(Feeds feeds) throws IOException {
     for (String tenant : books.keySet()) {
       FeedPosition oldest = await(tenant, feeds.group(tenant).status()).oldest();
-      var unused = await(tenant, feeds.group(tenant).commit(name, oldest));
+      var _ = await(tenant, feeds.group(tenant).commit(name, oldest));
     }
   }
 
@@ -122,7 +122,7 @@ final class NamedConsumer {
         booksOf(tenant).offer(position);
         progress.put(tenant, position);
         // A commit may fail during a fault. A later one replaces it.
-        var unused = commit(tenant, position);
+        var _ = commit(tenant, position);
       }
     }
 
@@ -151,7 +151,7 @@ final class NamedConsumer {
           throw new IOException(name + " is at " + progress.get(tenant) + " of " + newest);
         }
       }
-      var unused = await(tenant, commit(tenant, newest));
+      var _ = await(tenant, commit(tenant, newest));
       FeedStatus status = await(tenant, feeds.group(tenant).status());
       FeedPosition stored = status.consumers().get(name);
       if (stored == null || stored.number() < newest.number()) {

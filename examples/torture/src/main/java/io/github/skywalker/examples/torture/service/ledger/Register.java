@@ -70,7 +70,7 @@ final class Register {
   private synchronized void fund() throws IOException {
     if (!isFunded) {
       founder.open(List.of(accountOf("")));
-      var unused =
+      var _ =
           Tenant.isAccepted(
               founder.execute("deposit " + accountOf("") + " " + MONEY), "would exceed");
       isFunded = true;

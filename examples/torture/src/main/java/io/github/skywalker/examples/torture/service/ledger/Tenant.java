@@ -53,7 +53,7 @@ record Tenant(RemoteGroup group) {
   /** Opens those of the accounts that do not exist. */
   void open(List<String> accounts) throws IOException {
     for (String reply : executeAll(accounts.stream().map(account -> "open " + account).toList())) {
-      var unused = isAccepted(reply, "exists already");
+      var _ = isAccepted(reply, "exists already");
     }
   }
 

@@ -47,7 +47,7 @@ final class Transfers {
     new Tenant(client.group(target)).open(List.of(to));
     Tenant tenant = new Tenant(client.group(source));
     tenant.open(List.of(from));
-    var unused = Tenant.isAccepted(tenant.execute("deposit " + from + " " + MONEY), "would exceed");
+    var _ = Tenant.isAccepted(tenant.execute("deposit " + from + " " + MONEY), "would exceed");
   }
 
   /** Makes some transfers, of which a quarter must be refunded, and checks the sum. */
@@ -111,7 +111,7 @@ final class Transfers {
         "end the transfers in " + cluster,
         () -> {
           long outgoing = read(client, source, from).outgoing();
-          var unused = checkSum(cluster, client, earlier);
+          var _ = checkSum(cluster, client, earlier);
           if (outgoing != 0) {
             throw new IOException(outgoing + " are on their way from " + source + " to " + target);
           }
