@@ -26,7 +26,7 @@ final class GuardedObserver implements NodeObserver {
     boolean before = Thread.currentThread().isInterrupted();
     forwardAndKeepInterrupts(event);
     if (!before) {
-      boolean unused = Thread.interrupted(); // Clears an interrupt that the observer has caused.
+      var _ = Thread.interrupted(); // Clears an interrupt that the observer has caused.
     }
   }
 

@@ -1076,6 +1076,7 @@ public final class NodeOptions {
     }
 
     /** Sets {@link NodeOptions#observer}. */
+    @SuppressWarnings("ReferenceEquality") // The identity is meant.
     public Builder observer(NodeObserver hooks) {
       this.observer = hooks == NodeObserver.NONE ? hooks : new GuardedObserver(hooks);
       return this;

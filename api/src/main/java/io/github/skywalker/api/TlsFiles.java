@@ -215,7 +215,7 @@ public final class TlsFiles {
     } catch (GeneralSecurityException unreadable) {
       return List.of();
     }
-    return uris;
+    return Collections.unmodifiableList(uris);
   }
 
   /** The type of URIs among the subject alternative names: RFC 5280, 4.2.1.6. */

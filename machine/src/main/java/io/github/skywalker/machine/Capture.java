@@ -94,6 +94,7 @@ public final class Capture implements AutoCloseable {
    * others added to it.
    */
   @Override
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   public void close() {
     Throwable first = null;
     for (Throwable fault : closeAll().values()) {

@@ -62,7 +62,7 @@ public final class CommandPipeline {
     this.wakeUps = new WakeUps(machines);
     if (!interruptedBefore) {
       // A machine may have interrupted the thread, which must not affect later calls.
-      boolean unused = Thread.interrupted();
+      var _ = Thread.interrupted();
     }
   }
 

@@ -110,6 +110,7 @@ public record Entry(
    * Returns whether the payloads are equal. Does not compare bytes if both entries use the same
    * part of one array.
    */
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   public boolean hasPayloadOf(Entry other) {
     if (length != other.length) {
       return false;

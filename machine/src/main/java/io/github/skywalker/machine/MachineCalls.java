@@ -163,7 +163,7 @@ public final class MachineCalls {
    */
   void end() {
     callSince = Long.MIN_VALUE;
-    boolean unused = Thread.interrupted();
+    var _ = Thread.interrupted();
   }
 
   /**

@@ -224,6 +224,7 @@ record MachinePass(
     private @Nullable ByteBuffer whole;
 
     /** Returns the same as {@link Entry#payload}. */
+    @SuppressWarnings("ReferenceEquality") // The identity is meant.
     ByteBuffer of(byte[] bytes, int offset, int length) {
       if (length == bytes.length) {
         return ByteBuffer.wrap(bytes).asReadOnlyBuffer();

@@ -141,6 +141,7 @@ final class RequestPages {
   }
 
   /** Makes a page the most recently used one. */
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   private void keep(Page page, long[] content) {
     if (content == newest && content == page.content) {
       return;

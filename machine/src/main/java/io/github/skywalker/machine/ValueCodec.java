@@ -69,7 +69,7 @@ final class ValueCodec {
   /** Reads the kind and the time of a valid value. */
   static Value withoutContent(byte[] value) {
     ByteReader in = new ByteReader(value, 2);
-    Marks unused = getMarks(value, in);
+    var _ = getMarks(value, in);
     return new Value(kindOf(value[1]), value, formatOf(value) == FORMAT ? 0 : get(in), null);
   }
 

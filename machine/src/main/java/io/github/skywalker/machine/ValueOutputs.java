@@ -1,5 +1,6 @@
 package io.github.skywalker.machine;
 
+import java.util.Collections;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.HeldBytes;
 import java.io.IOException;
@@ -96,7 +97,7 @@ final class ValueOutputs implements AutoCloseable {
       }
     }
     copied = copies;
-    return copies;
+    return Collections.unmodifiableMap(copies);
   }
 
   private byte[] copyOf(HeldBytes output) throws IOException {

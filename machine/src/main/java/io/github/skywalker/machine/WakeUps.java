@@ -1,5 +1,6 @@
 package io.github.skywalker.machine;
 
+import java.util.Collections;
 import static java.util.stream.Collectors.toUnmodifiableList;
 
 import io.github.skywalker.api.StateMachine;
@@ -68,7 +69,7 @@ final class WakeUps {
         calls.end();
       }
     }
-    return woken;
+    return Collections.unmodifiableList(woken);
   }
 
   /** Tells the machines that {@link #begin} has returned that the value is executed. */

@@ -49,7 +49,7 @@ final class ArrivingFrames {
         context.fireChannelInactive();
       }
 
-      /** Returns false if the connection has grown beyond the bound. A single frame always fits. */
+      /* Returns false if the connection has grown beyond the bound. A single frame always fits. */
       private boolean count(int now) {
         int more = now - counted;
         counted = now;

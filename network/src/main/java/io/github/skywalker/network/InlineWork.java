@@ -186,7 +186,7 @@ final class InlineWork {
     if (guest == null) {
       return false;
     }
-    boolean unused = Thread.interrupted(); // A late interrupt was meant for an earlier guest.
+    var _ = Thread.interrupted(); // A late interrupt was meant for an earlier guest.
     try {
       guest.runInline();
     } finally {
@@ -273,7 +273,7 @@ final class InlineWork {
       } else {
         LockSupport.parkNanos(this, CHECK_NANOS);
       }
-      boolean unused = Thread.interrupted(); // An interrupted thread does not park.
+      var _ = Thread.interrupted(); // An interrupted thread does not park.
     }
   }
 

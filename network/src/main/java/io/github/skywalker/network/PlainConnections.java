@@ -37,7 +37,7 @@ final class PlainConnections {
   /** Returns a handler that decides by the first byte of an incoming connection. */
   ChannelHandler detector(Supplier<SslHandler> tls) {
     return new ByteToMessageDecoder() {
-      /** The next handler receives the bytes when this one leaves the pipeline. */
+      /* The next handler receives the bytes when this one leaves the pipeline. */
       @Override
       protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         if (in.getByte(in.readerIndex()) == HANDSHAKE_RECORD) {

@@ -1,5 +1,6 @@
 package io.github.skywalker.network;
 
+import java.util.Collections;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.util.Clock;
 import io.netty.util.NetUtil;
@@ -127,7 +128,7 @@ final class Resolver implements AutoCloseable {
       for (InetAddress each : InetAddress.getAllByName(spelled)) {
         all.add(named(host, each));
       }
-      return all;
+      return Collections.unmodifiableList(all);
     } catch (UnknownHostException unknown) {
       return List.of();
     }

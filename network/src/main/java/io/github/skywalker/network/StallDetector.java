@@ -130,6 +130,7 @@ final class StallDetector extends ChannelDuplexHandler {
   /** Compares objects by identity. The {@code equals} method of buffers compares their contents. */
   private record Same(Object object) {
     @Override
+    @SuppressWarnings("ReferenceEquality") // The identity is meant.
     public boolean equals(@Nullable Object other) {
       return other instanceof Same that && that.object == object;
     }

@@ -67,7 +67,7 @@ final class DiskFaultTest {
             group
                 .maxElectionDelay(Duration.ofMillis(200))
                 .onHalt((id, reason) ->
-                    halted.computeIfAbsent(id, unused -> new CopyOnWriteArrayList<>()).add(reason));
+                    halted.computeIfAbsent(id, _ -> new CopyOnWriteArrayList<>()).add(reason));
     cluster.nodeOptions = node -> node.lease(LEASE);
     cluster.startFounders();
   }
@@ -120,8 +120,7 @@ final class DiskFaultTest {
       if (i == 20) {
         failLog(master, operation);
       }
-      List<ProposeResult> heard =
-          results.computeIfAbsent(i, unused -> new CopyOnWriteArrayList<>());
+      List<ProposeResult> heard = results.computeIfAbsent(i, _ -> new CopyOnWriteArrayList<>());
       cluster.node(master).propose(0, bytes("value " + i), ProposeOptions.DEFAULT, heard::add);
     }
     assertHalted(master, "the log failed: Input/output error at ");

@@ -49,7 +49,7 @@ final class FileSystemFaultTest {
             group
                 .maxElectionDelay(Duration.ofMillis(200))
                 .onHalt((id, reason) ->
-                    halted.computeIfAbsent(id, unused -> new CopyOnWriteArrayList<>()).add(reason));
+                    halted.computeIfAbsent(id, _ -> new CopyOnWriteArrayList<>()).add(reason));
     cluster.nodeOptions = node -> node.lease(LEASE);
     cluster.startFounders();
   }

@@ -2,7 +2,7 @@ package io.github.skywalker.paxos;
 
 import static io.github.skywalker.paxos.TestCluster.await;
 import static io.github.skywalker.paxos.TestCluster.bytes;
-import static java.util.Comparator.comparing;
+import static java.util.Comparator.comparingInt;
 import static java.util.stream.Collectors.groupingBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -197,7 +197,7 @@ final class MasterTest {
       cluster.startFounders();
       Map<Integer, List<Integer>> led =
           IntStream.range(0, cluster.groups).boxed().collect(groupingBy(cluster::master));
-      int closed = Collections.max(led.keySet(), comparing(id -> led.get(id).size()));
+      int closed = Collections.max(led.keySet(), comparingInt(id -> led.get(id).size()));
       assertEquals(Set.of(), named);
       cluster.stop(closed);
       assertEquals(Set.copyOf(led.get(closed)), named);
@@ -218,12 +218,12 @@ final class MasterTest {
       cluster.startFounders();
       Map<Integer, List<Integer>> led =
           IntStream.range(0, cluster.groups).boxed().collect(groupingBy(cluster::master));
-      int node = Collections.max(led.keySet(), comparing(id -> led.get(id).size()));
+      int node = Collections.max(led.keySet(), comparingInt(id -> led.get(id).size()));
       List<Integer> groups = led.get(node);
       await(() ->
           groups.stream().allMatch(group -> LocalReplica.of(cluster.node(node), group).isMaster()));
 
-      int handedOver = groups.remove(0);
+      int handedOver = groups.removeFirst();
       var result = cluster.node(node).control().local().retireMaster(handedOver);
       while (!result.isDone() || cluster.master(handedOver) == node) {
         for (int group : groups) {

@@ -48,7 +48,7 @@ final class MigrationKillsTest {
   /** A start raises the directory within these changes. The later kills are further apart. */
   private static final int SINGLE_STEPS = 8;
 
-  private static final IOException KILLED = new IOException("The process was killed");
+  private static final String KILLED = "The process was killed";
 
   @TempDir Path directory;
 
@@ -213,14 +213,14 @@ final class MigrationKillsTest {
     world.faults =
         (operation, file) ->
             operation != Operation.READ && operation != Operation.OPEN && left.decrementAndGet() < 0
-                ? KILLED
+                ? new IOException(KILLED)
                 : null;
     world.loses = message -> left.get() < 0;
     Node node;
     try {
       node = TestBed.current().start(options, world, Probe.NONE);
     } catch (IOException failed) {
-      if (Throwables.getRootCause(failed) != KILLED) {
+      if (!KILLED.equals(Throwables.getRootCause(failed).getMessage())) {
         throw failed;
       }
       return;

@@ -64,7 +64,7 @@ final class PauseRecoveryTest {
     writeToAll();
   }
 
-  private enum Gap {
+  enum Gap {
     PAUSE,
     CUT,
     RESTART

@@ -236,7 +236,7 @@ final class ReleasedDataWriter {
     require(result.status() == Status.OK, result.toString());
     if (group == CLEANED) {
       proposals
-          .computeIfAbsent(proposer, unused -> new TreeMap<>())
+          .computeIfAbsent(proposer, _ -> new TreeMap<>())
           .merge(starts.get(proposer), 1, Integer::sum);
     }
   }

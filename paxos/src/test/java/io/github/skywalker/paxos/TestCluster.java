@@ -288,7 +288,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** Returns the surroundings of a node, which all its starts use. */
   HookedWorld world(int id) {
-    return worlds.computeIfAbsent(id, unused -> new HookedWorld());
+    return worlds.computeIfAbsent(id, _ -> new HookedWorld());
   }
 
   /** Gives a stopped node new surroundings. */

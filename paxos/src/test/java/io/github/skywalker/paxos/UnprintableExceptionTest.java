@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class UnprintableExceptionTest {
   @TempDir Path directory;
 
-  private enum Flaw {
+  enum Flaw {
     MESSAGE_THROWS,
     MESSAGE_THROWS_ERROR,
     MESSAGE_THROWS_CHECKED,

@@ -19,7 +19,7 @@ final class UsedPages {
   synchronized void written(Path file, long position, int bytes) {
     if (bytes > 0) {
       pages
-          .computeIfAbsent(file, unused -> new BitSet())
+          .computeIfAbsent(file, _ -> new BitSet())
           .set((int) (position / PAGE_BYTES), (int) ((position + bytes - 1) / PAGE_BYTES) + 1);
     }
   }

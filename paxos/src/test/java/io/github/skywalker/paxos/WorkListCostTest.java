@@ -168,7 +168,7 @@ final class WorkListCostTest {
             return visited.getOrDefault(group, Set.of()).contains("statistics");
           };
 
-      boolean unused = isHeardAtLag.test(Replica.NEAR_INSTANCES - 1);
+      var _ = isHeardAtLag.test(Replica.NEAR_INSTANCES - 1);
       assertFalse(isHeardAtLag.test(Replica.NEAR_INSTANCES));
       assertTrue(isHeardAtLag.test(Replica.NEAR_INSTANCES + 1));
     }

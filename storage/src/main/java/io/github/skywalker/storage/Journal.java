@@ -363,6 +363,7 @@ public final class Journal implements LogStore {
    * contains copies from the oldest segment. The first batch after a start counts, too, because the
    * log needs it to open.
    */
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   private boolean frees(List<LogRecord> records) {
     if (records.isEmpty()) {
       return !retired.isEmpty() || newestBatch == 0;

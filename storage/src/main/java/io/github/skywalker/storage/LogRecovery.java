@@ -454,6 +454,7 @@ final class LogRecovery {
    * Adds the lost batches before a batch to {@link #recentGroups}, because later batches must also
    * store their groups.
    */
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   private void addLost(long next, Segment segment) {
     for (RecentGroups.Range gap : gaps) {
       if (gap.first() > newestReplayed && gap.last() < next) {

@@ -242,7 +242,7 @@ public final class LogTool {
   private void files(OfflineLog log, LogRecovery recovery) {
     Map<Path, List<String>> held = new TreeMap<>();
     for (SegmentScan.Run run : recovery.runs()) {
-      held.computeIfAbsent(run.file().path(), unused -> new ArrayList<>())
+      held.computeIfAbsent(run.file().path(), _ -> new ArrayList<>())
           .add("batches " + run.first() + " to " + run.last().number());
     }
     for (SegmentFile file : log.files()) {

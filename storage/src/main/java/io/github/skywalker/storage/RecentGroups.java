@@ -51,6 +51,7 @@ final class RecentGroups {
    * <p>If their groups are unknown, later batches describe neither them nor earlier ones. So the
    * next start also finds out that the groups are unknown.
    */
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   void addLost(Range range) {
     if (range.groups == GroupSet.EVERY) {
       recent.clear();

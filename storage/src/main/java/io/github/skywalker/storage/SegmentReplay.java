@@ -75,7 +75,7 @@ final class SegmentReplay {
           content,
           batch,
           (code, group, instance, offset, length) -> {
-            PositionList list = lists.computeIfAbsent(group, unused -> new PositionList());
+            PositionList list = lists.computeIfAbsent(group, _ -> new PositionList());
             if (code == BatchFormat.VALUE) {
               list.put(instance, offset, length);
             } else if (code == BatchFormat.CLEAN && instance > cleaned.getOrDefault(group, 0L)) {

@@ -106,7 +106,7 @@ class LogWriterCrashTest {
     }
 
     private Map<Long, String> of(int group) {
-      return synced.computeIfAbsent(group, unused -> new TreeMap<>());
+      return synced.computeIfAbsent(group, _ -> new TreeMap<>());
     }
 
     private void step() {

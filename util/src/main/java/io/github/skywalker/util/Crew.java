@@ -227,7 +227,7 @@ public final class Crew {
     } catch (Throwable fault) {
       FaultReport.report(log, fault);
     }
-    boolean unused =
+    var _ =
         Thread.interrupted(); // An interrupt that one task has caused must not affect the next one.
   }
 

@@ -272,6 +272,6 @@ public final class ThreadLoop implements RunLoop, InlineRunner.Guest {
   }
 
   private static void clearInterrupt() {
-    boolean unused = Thread.interrupted();
+    var _ = Thread.interrupted();
   }
 }

@@ -107,28 +107,28 @@ final class CoordinationMachine implements QueryMachine, StreamCheckpoint {
   /** Reads and checks a command, and changes nothing. */
   private Supplier<Bytes> parse(ByteBuffer in, Execution execution) {
     Effects effects = execution.effects();
-    switch (in.get()) {
+    return switch (in.get()) {
       case Protocol.RENEW -> {
         Owner owner = Owner.read(in);
         long floor = in.getLong();
-        return () -> renew(owner, floor);
+        yield () -> renew(owner, floor);
       }
       case Protocol.END_LEASE -> {
         long lease = in.getLong();
         long stamp = in.getLong();
-        return () -> endLease(leases.get(lease), stamp, effects);
+        yield () -> endLease(leases.get(lease), stamp, effects);
       }
       case Protocol.ACQUIRE -> {
         Owner owner = Owner.read(in);
         long claim = in.getLong();
         String queue = readQueue(in);
         boolean mayWait = Bytes.flag(in);
-        return () -> acquire(owner, claim, queue, mayWait, effects);
+        yield () -> acquire(owner, claim, queue, mayWait, effects);
       }
       case Protocol.RELEASE -> {
         long lease = in.getLong();
         long claim = in.getLong();
-        return () -> release(queues.find(lease, claim), effects);
+        yield () -> release(queues.find(lease, claim), effects);
       }
       case Protocol.PUT -> {
         byte[] key = readKey(in);
@@ -138,15 +138,15 @@ final class CoordinationMachine implements QueryMachine, StreamCheckpoint {
         Owner owner = expiry == Protocol.WITH_LEASE ? Owner.read(in) : null;
         Bytes.check(value.length <= SharedMap.MAX_VALUE_BYTES, "the value is too long");
         Bytes.check(expiry <= Protocol.MAX_EXPIRY_MILLIS, "the expiry is too late");
-        return () -> put(key, expected, value, expiry, owner, execution);
+        yield () -> put(key, expected, value, expiry, owner, execution);
       }
       case Protocol.DELETE -> {
         byte[] key = readKey(in);
         long expected = in.getLong();
-        return () -> delete(key, expected, effects);
+        yield () -> delete(key, expected, effects);
       }
       default -> throw new IllegalArgumentException("the command is unknown");
-    }
+    };
   }
 
   private static String readQueue(ByteBuffer in) {

@@ -1,5 +1,6 @@
 package io.github.skywalker.machine.feed;
 
+import java.util.Collections;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.Catalog;
@@ -168,7 +169,7 @@ final class PendingEffects implements Effects {
                     .build());
       }
     }
-    return required;
+    return Collections.unmodifiableMap(required);
   }
 
   void clear() {

@@ -168,7 +168,7 @@ public final class ReceivedTable {
           }
           return room[0] >= 0 && first.size() < count;
         });
-    return first;
+    return Collections.unmodifiableList(first);
   }
 
   /** Whether no delivery has ever arrived. */

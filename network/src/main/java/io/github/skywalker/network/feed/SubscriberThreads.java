@@ -69,7 +69,7 @@ public final class SubscriberThreads implements Executor {
     threads.execute(() -> {
       for (Task next = take(); next != null; next = take()) {
         next.work.run();
-        boolean unused = Thread.interrupted(); // It must not disturb the next subscriber.
+        var _ = Thread.interrupted(); // It must not disturb the next subscriber.
       }
     });
   }

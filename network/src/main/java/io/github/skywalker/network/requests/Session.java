@@ -384,6 +384,7 @@ final class Session<T> {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   private void answered(T from, Reply whole, long now) {
     SessionReply reply = whole.result();
     Proposal oldest = oldest();

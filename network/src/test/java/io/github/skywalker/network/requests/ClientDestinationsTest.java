@@ -30,7 +30,7 @@ final class ClientDestinationsTest {
   private static final GroupKey GROUP = GroupKey.of("a");
   private static final Duration TIMEOUT = ofSeconds(10);
 
-  private enum Request {
+  enum Request {
     PROPOSAL,
     QUERY
   }

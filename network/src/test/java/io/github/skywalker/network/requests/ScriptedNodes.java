@@ -128,17 +128,20 @@ final class ScriptedNodes implements ClientTransport {
 
     private void serve(GroupRequest request) {
       GroupRequest.Kind kind = request.getKind();
-      if (kind == GroupRequest.Kind.PROBE) {
-        boolean works = node.attempts.contains(request.getAttempt());
-        reply(Replies.to(request, works ? GroupReply.Kind.WORKING : GroupReply.Kind.NOT_WORKING));
-      } else if (kind == GroupRequest.Kind.NODES) {
-        reply(Replies.to(request, GroupReply.Kind.RUNNING_NODES).addAllNodes(peers()));
-      } else if (kind == GroupRequest.Kind.OPEN) {
-        reply(Replies.to(request, GroupReply.Kind.OPENED).setOpened(request.getSession() + 1));
-      } else {
-        node.served.add(request);
-        node.attempts.add(request.getAttempt());
-        loop.at(loop.nanos() + node.delay.toNanos(), () -> finish(request));
+      switch (kind) {
+        case GroupRequest.Kind.PROBE -> {
+          boolean works = node.attempts.contains(request.getAttempt());
+          reply(Replies.to(request, works ? GroupReply.Kind.WORKING : GroupReply.Kind.NOT_WORKING));
+        }
+        case GroupRequest.Kind.NODES ->
+            reply(Replies.to(request, GroupReply.Kind.RUNNING_NODES).addAllNodes(peers()));
+        case GroupRequest.Kind.OPEN ->
+            reply(Replies.to(request, GroupReply.Kind.OPENED).setOpened(request.getSession() + 1));
+        default -> {
+          node.served.add(request);
+          node.attempts.add(request.getAttempt());
+          loop.at(loop.nanos() + node.delay.toNanos(), () -> finish(request));
+        }
       }
     }
 

@@ -29,6 +29,7 @@ record Actuator(Class<?> indicatorType, Class<?> healthType) {
   }
 
   /** Returns a {@code HealthIndicator}. */
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   Object indicator(Supplier<HealthReport> check) {
     InvocationHandler calls =
         (proxy, method, arguments) ->

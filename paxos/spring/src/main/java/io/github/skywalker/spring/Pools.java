@@ -40,18 +40,19 @@ final class Pools {
   }
 
   private static BooleanSupplier idlenessOf(Executor executor) {
-    if (executor instanceof ExecutorConfigurationSupport pool && !pool.isRunning()) {
-      // A stopped pool counts its paused threads as active. Its callback tells the end of its jobs.
-      AtomicBoolean isIdle = new AtomicBoolean();
-      pool.stop(() -> isIdle.set(true));
-      return isIdle::get;
-    } else if (executor instanceof ThreadPoolTaskExecutor pool) {
-      return () -> pool.getQueueSize() == 0 && pool.getActiveCount() == 0;
-    } else if (executor instanceof ThreadPoolTaskScheduler pool) {
-      return () -> pool.getActiveCount() == 0;
-    } else if (executor instanceof ScheduledThreadPoolExecutor pool) {
-      return () -> pool.getActiveCount() == 0;
-    }
-    return () -> true;
+    return switch (executor) {
+      case ExecutorConfigurationSupport pool when !pool.isRunning() -> {
+        // A stopped pool counts its paused threads as active. Its callback tells the end of its
+        // jobs.
+        AtomicBoolean isIdle = new AtomicBoolean();
+        pool.stop(() -> isIdle.set(true));
+        yield isIdle::get;
+      }
+      case ThreadPoolTaskExecutor pool ->
+          () -> pool.getQueueSize() == 0 && pool.getActiveCount() == 0;
+      case ThreadPoolTaskScheduler pool -> () -> pool.getActiveCount() == 0;
+      case ScheduledThreadPoolExecutor pool -> () -> pool.getActiveCount() == 0;
+      default -> () -> true;
+    };
   }
 }

@@ -187,7 +187,7 @@ record Setup(SkywalkerProperties properties) {
         .groups()
         .forEach((group, type) -> {
           String name = "groups." + group;
-          Property.set(name, type, unused -> Catalog.checkName("the name of a group", group));
+          Property.set(name, type, _ -> Catalog.checkName("the name of a group", group));
           if (!types.containsKey(type)) {
             throw Property.invalid(
                 name,

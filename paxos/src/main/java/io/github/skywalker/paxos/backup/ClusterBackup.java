@@ -60,7 +60,7 @@ public final class ClusterBackup {
 
   private final BackupSource source;
   private long bytesPerSecond = DEFAULT_BYTES_PER_SECOND;
-  private Consumer<BackupProgress> progress = unused -> {};
+  private Consumer<BackupProgress> progress = _ -> {};
 
   private @Nullable Path base;
 

@@ -155,7 +155,7 @@ public final class ManagedRestore {
   private final List<Integer> staticGroups;
   private String clusterName;
   private boolean acceptsMissing;
-  private Consumer<BackupProgress> progress = unused -> {};
+  private Consumer<BackupProgress> progress = _ -> {};
 
   /**
    * Places the groups.

@@ -45,7 +45,7 @@ public final class Restore implements Closeable {
 
   private final SavedSource source;
   private final SavedCluster saved;
-  private Consumer<BackupProgress> progress = unused -> {};
+  private Consumer<BackupProgress> progress = _ -> {};
 
   private Restore(SavedSource source) {
     this.source = source;

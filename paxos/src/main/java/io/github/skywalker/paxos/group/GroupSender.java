@@ -180,6 +180,7 @@ final class GroupSender implements Announcer.Holder {
 
   /** Passes messages to the network; one that goes to several nodes in a row is encoded once. */
   @NotInlined
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   private void transmit(List<Ready.Send> sends) {
     if (trace != null) {
       trace.sent(sends);

@@ -72,8 +72,7 @@ final class PendingRead {
       keep(fault);
     } finally {
       if (function != null) {
-        boolean unused =
-            Thread.interrupted(); // Set by the function; it would disturb the machines.
+        var _ = Thread.interrupted(); // Set by the function; it would disturb the machines.
       }
     }
     return null;
@@ -86,7 +85,7 @@ final class PendingRead {
     } catch (Throwable fault) {
       keep(fault);
     } finally {
-      boolean unused = Thread.interrupted();
+      var _ = Thread.interrupted();
     }
   }
 

@@ -93,6 +93,7 @@ public final class ResultCounter {
   }
 
   /** Whether there is an observer. If not, the caller need not measure the time of each result. */
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   boolean isObserved() {
     return observer != NodeObserver.NONE;
   }

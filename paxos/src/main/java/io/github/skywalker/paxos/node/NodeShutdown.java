@@ -129,7 +129,7 @@ public final class NodeShutdown {
         managed == null || nodeGroups.registry.isClosed() ? none : managed.stop();
     if (nodeGroups.registry.close()) {
       resources.machines().announceEnd();
-      CompletableFuture<Void> unused =
+      CompletableFuture<Void> _ =
           stepsStopped
               .thenCompose(nothing -> nodeGroups.close(endCalls, late))
               .thenCompose(nothing -> managed == null ? none : managed.requests().endRequests())

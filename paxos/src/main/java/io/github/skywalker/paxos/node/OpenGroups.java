@@ -57,7 +57,7 @@ public final class OpenGroups extends ForwardingMap<Integer, Group> {
         return view;
       }
 
-      /** Looks once. The view would look twice, and fail if the group is opened in between. */
+      /* Looks once. The view would look twice, and fail if the group is opened in between. */
       @Override
       public @Nullable ReadOnlyGroup get(@Nullable Object id) {
         Group group = groups.get(id);

@@ -52,7 +52,7 @@ public final class NodeProgress {
         + ", moving: "
         + own.size()
         + own.stream()
-            .min(Comparator.comparing(move -> move.number("percent")))
+            .min(Comparator.comparingLong(move -> move.number("percent")))
             .map(move -> "; slowest: " + LayoutViews.name(move) + ", " + LayoutViews.progress(move))
             .orElse("")
         + node.all("obstacle").stream()

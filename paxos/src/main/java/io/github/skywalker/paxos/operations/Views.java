@@ -189,8 +189,8 @@ final class Views {
             "version",
             "");
     Comparator<Row> order =
-        Comparator.comparing((Row row) -> row.number("group"))
-            .thenComparing(row -> row.number("node"));
+        Comparator.comparingLong((Row row) -> row.number("group"))
+            .thenComparingLong(row -> row.number("node"));
     for (Row row : rows.stream().sorted(order).toList()) {
       long applied = row.number("appliedUpTo");
       table.add(

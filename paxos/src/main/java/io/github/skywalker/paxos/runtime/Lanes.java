@@ -364,7 +364,7 @@ public final class Lanes {
     if (current.blockedFor(nanos) == null || ready.isEmpty()) {
       switchTo(current);
     } else {
-      boolean unused = relieve(Integer.MAX_VALUE);
+      var _ = relieve(Integer.MAX_VALUE);
     }
   }
 

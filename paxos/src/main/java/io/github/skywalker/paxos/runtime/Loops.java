@@ -172,7 +172,7 @@ public final class Loops implements AutoCloseable {
         callbackLoop.execute(task);
       }
       if (!before) {
-        boolean unused = Thread.interrupted(); // Set by a task that the executor has run at once.
+        var _ = Thread.interrupted(); // Set by a task that the executor has run at once.
       }
     };
   }
@@ -353,6 +353,7 @@ public final class Loops implements AutoCloseable {
   }
 
   /** Returns an executor that runs the callbacks and listeners of one group in order. */
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   public Executor callbacksOfGroup() {
     return callbacks == callbackLoop ? callbacks : new GroupCallbacks(callbacks);
   }

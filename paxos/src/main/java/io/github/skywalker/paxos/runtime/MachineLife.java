@@ -219,7 +219,7 @@ public final class MachineLife {
             printable(fault));
       }
       if (!wasInterrupted) {
-        boolean unused = Thread.interrupted(); // Set by the machine; it would disturb later writes.
+        var _ = Thread.interrupted(); // Set by the machine; it would disturb later writes.
       }
     }
   }

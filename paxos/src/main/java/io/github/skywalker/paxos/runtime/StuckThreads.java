@@ -26,7 +26,7 @@ public final class StuckThreads {
 
   private static boolean isJvmExiting() {
     try {
-      boolean unused = Runtime.getRuntime().removeShutdownHook(new Thread());
+      var _ = Runtime.getRuntime().removeShutdownHook(new Thread());
       return false;
     } catch (IllegalStateException exiting) {
       return true;

@@ -187,7 +187,7 @@ final class BadBackupTest {
                     "new",
                     List.copyOf(FOUNDING.members()),
                     group -> FOUNDING,
-                    unused -> {})
+                    _ -> {})
                 .write(1, target, null));
     assertFalse(Files.exists(target));
   }

@@ -97,7 +97,7 @@ final class ManagedVersionsTest {
     return "the nodes "
         + Arrays.stream(places)
             .boxed()
-            .sorted(Comparator.comparing(cluster::id))
+            .sorted(Comparator.comparingInt(cluster::id))
             .map(cluster::address)
             .toList()
         + " lack that version";

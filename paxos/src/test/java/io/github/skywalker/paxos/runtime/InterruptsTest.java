@@ -147,7 +147,7 @@ final class InterruptsTest {
       Executor direct =
           task -> {
             task.run();
-            boolean unused = Thread.interrupted(); // Set by the callbacks that it runs.
+            var _ = Thread.interrupted(); // Set by the callbacks that it runs.
             interruptIn("executor");
           };
       options.callbackExecutor(direct);

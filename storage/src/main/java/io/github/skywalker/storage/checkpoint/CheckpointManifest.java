@@ -78,7 +78,7 @@ public record CheckpointManifest(int group, long instance, byte[] state, List<It
         checkPart(part);
       }
       // Throws an exception if the locale's character set cannot encode the name.
-      Path unused = Path.of(name);
+      var _ = Path.of(name);
     }
 
     private static void checkPart(String part) {

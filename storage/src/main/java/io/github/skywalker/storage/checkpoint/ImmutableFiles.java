@@ -1,5 +1,6 @@
 package io.github.skywalker.storage.checkpoint;
 
+import java.util.Collections;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
@@ -89,7 +90,7 @@ final class ImmutableFiles {
       }
       entries.put(item.name(), new Entry(item, parts.group(1)));
     }
-    return entries;
+    return Collections.unmodifiableMap(entries);
   }
 
   /**

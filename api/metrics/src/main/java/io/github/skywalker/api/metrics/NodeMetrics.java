@@ -128,6 +128,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
   }
 
   /** Removes a meter, unless one with the same name and tags has replaced it. */
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   static void remove(MeterRegistry registry, Meter meter) {
     if (registry.find(meter.getId().getName()).meters().stream().anyMatch(each -> each == meter)) {
       registry.remove(meter);

@@ -69,7 +69,7 @@ final class AlertsTest {
    * @param silentNodes the number of nodes, from the first on, that have no series of their own
    * @param changes lines with a node, a series and its values
    */
-  private record Situation(String name, List<String> alerts, int silentNodes, String changes) {
+  record Situation(String name, List<String> alerts, int silentNodes, String changes) {
     @Override
     public String toString() {
       return name;

@@ -63,6 +63,7 @@ final class CborWriter implements AutoCloseable {
   }
 
   /** Writes a value or one of its parts. */
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   void write(Shape shape, @Nullable Object value) {
     if (value != null) {
       shape.write(value, this);

@@ -27,6 +27,7 @@ final class DecodedMap extends AbstractMap<@Nullable Object, @Nullable Object> {
   }
 
   /** The map stores no items, because those of nested sets would repeat each other. */
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   private Object itemOf(@Nullable Object key) {
     if (key instanceof String && keyShape == Scalars.TEXT) {
       return key;

@@ -80,23 +80,19 @@ final class Items {
 
   /** The order of the elements of sets, and of the keys of maps. It is part of the format. */
   static int compare(Object left, Object right) {
-    if (left instanceof String a && right instanceof String b) {
-      return a.compareTo(b);
-    } else if (left instanceof Long a && right instanceof Long b) {
-      return a.compareTo(b);
-    } else if (left instanceof Boolean a && right instanceof Boolean b) {
-      return a.compareTo(b);
-    } else if (left instanceof Double a && right instanceof Double b) {
-      return a.compareTo(b);
-    } else if (left instanceof byte[] a && right instanceof byte[] b) {
-      return Arrays.compareUnsigned(a, b);
-    } else if (left instanceof Fields a && right instanceof Fields b) {
-      int byNames = compareLists(a.names, b.names);
-      return byNames != 0 ? byNames : compareLists(a.values, b.values);
-    } else if (left instanceof List<?> a && right instanceof List<?> b) {
-      return compareLists(a, b);
-    }
-    return kindOf(left).compareTo(kindOf(right));
+    return switch (left) {
+      case String a when right instanceof String b -> a.compareTo(b);
+      case Long a when right instanceof Long b -> a.compareTo(b);
+      case Boolean a when right instanceof Boolean b -> a.compareTo(b);
+      case Double a when right instanceof Double b -> a.compareTo(b);
+      case byte[] a when right instanceof byte[] b -> Arrays.compareUnsigned(a, b);
+      case Fields a when right instanceof Fields b -> {
+        int byNames = compareLists(a.names, b.names);
+        yield byNames != 0 ? byNames : compareLists(a.values, b.values);
+      }
+      case List<?> a when right instanceof List<?> b -> compareLists(a, b);
+      default -> kindOf(left).compareTo(kindOf(right));
+    };
   }
 
   private static int compareLists(List<?> left, List<?> right) {

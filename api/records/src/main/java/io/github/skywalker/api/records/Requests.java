@@ -71,6 +71,7 @@ final class Requests<T> {
   }
 
   /** A machine may return null in place of the {@link Result} of a request without one. */
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   @Nullable Object decodeResult(T request, Result result) {
     RecordCodec<?> decoder = resultsOf(request);
     try {

@@ -20,18 +20,18 @@ record ResolvedType(Class<?> raw, List<ResolvedType> arguments) {
   }
 
   private static ResolvedType of(Type type, Map<Type, ResolvedType> variables) {
-    if (type instanceof Class<?> plain) {
-      return bind(plain, Map.of());
-    } else if (type instanceof ParameterizedType generic) {
-      return new ResolvedType(
-          (Class<?>) generic.getRawType(),
-          Stream.of(generic.getActualTypeArguments()).map(each -> of(each, variables)).toList());
-    } else if (type instanceof WildcardType wildcard) {
-      return of(wildcard.getUpperBounds()[0], variables);
-    } else if (type instanceof TypeVariable<?>) {
-      return variables.getOrDefault(type, UNKNOWN);
-    }
-    return new ResolvedType(Object[].class, List.of());
+    return switch (type) {
+      case Class<?> plain -> bind(plain, Map.of());
+      case ParameterizedType generic ->
+          new ResolvedType(
+              (Class<?>) generic.getRawType(),
+              Stream.of(generic.getActualTypeArguments())
+                  .map(each -> of(each, variables))
+                  .toList());
+      case WildcardType wildcard -> of(wildcard.getUpperBounds()[0], variables);
+      case TypeVariable<?> _ -> variables.getOrDefault(type, UNKNOWN);
+      default -> new ResolvedType(Object[].class, List.of());
+    };
   }
 
   private static ResolvedType bind(Class<?> raw, Map<Type, ResolvedType> variables) {

@@ -62,6 +62,7 @@ final class Shapes {
     return of(type.arguments().get(index));
   }
 
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   private Shape optional(ResolvedType type) {
     Shape content = argument(type, 0);
     if (content == Scalars.VOID || content instanceof Containers.OfOptional) {
@@ -100,7 +101,7 @@ final class Shapes {
       membersOf(type.permitted(each))
           .forEach((member, own) -> members.merge(member, Math.max(since, own), Math::min));
     }
-    return members;
+    return Collections.unmodifiableMap(members);
   }
 
   /** Adds a record or an enum to a choice. */

@@ -327,7 +327,7 @@ class RecordCodecTest {
   record Nosy(String text) {
     @Override
     public String text() {
-      byte[] unused = RecordCodec.of(String.class).encode("something else");
+      var _ = RecordCodec.of(String.class).encode("something else");
       return text;
     }
   }

@@ -106,7 +106,7 @@ public final class Codecs<C, Q, R> {
   /** Returns whether the codec decodes a command. */
   boolean isCommand(byte[] bytes) {
     try {
-      C unused = commands.decodeRequest(bytes);
+      var _ = commands.decodeRequest(bytes);
       return true;
     } catch (IOException | RuntimeException invalid) {
       return false; // The machine logs the error when it refuses the command.

@@ -145,7 +145,7 @@ public abstract class TypedMachine<C, Q, R> implements QueryMachine, RefusingMac
   /** Decodes the command only to find a reason that the codec gives to its caller. */
   private RefusedException refusalOfInvalid(byte[] command) {
     try {
-      C unused = codecs.commands.decodeRequest(command);
+      var _ = codecs.commands.decodeRequest(command);
       return undecodable("command", command.length);
     } catch (IOException | RuntimeException | StackOverflowError invalid) {
       return refusal("command", command.length, invalid);

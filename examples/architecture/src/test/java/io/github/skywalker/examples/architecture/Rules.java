@@ -372,7 +372,7 @@ final class Rules {
     String name = type.substring(ROOT.length());
     return ALLOWED.keySet().stream()
         .filter(module -> isWithin(name, module))
-        .max(Comparator.comparing(String::length))
+        .max(Comparator.comparingInt(String::length))
         .orElse(name.replaceFirst("^(\\w+\\.\\w+).*", "$1"));
   }
 
@@ -468,7 +468,7 @@ final class Rules {
   Set<String> uses(JavaClass type) {
     return uses.computeIfAbsent(
         type,
-        unused -> {
+        _ -> {
           Set<String> names = new TreeSet<>();
           byte[] bytes = bytesOf(type);
           Stream.concat(

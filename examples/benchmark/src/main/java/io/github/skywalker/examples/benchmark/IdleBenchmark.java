@@ -210,6 +210,7 @@ final class IdleBenchmark {
     return (System.nanoTime() - nanos) / NANOS_PER_SECOND;
   }
 
+  @SuppressWarnings("AnnotateFormatMethod")
   private void say(String format, Object... arguments) {
     out.println(String.format(Locale.ROOT, format, arguments));
   }

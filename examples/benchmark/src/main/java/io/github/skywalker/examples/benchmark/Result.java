@@ -179,6 +179,7 @@ record Result(
     return latency(sample.proposals(), 99) / latency(sample.proposals(), 50);
   }
 
+  @SuppressWarnings("AnnotateFormatMethod")
   private static void line(StringBuilder to, String format, Object... arguments) {
     to.append(String.format(Locale.ROOT, format, arguments)).append(System.lineSeparator());
   }

@@ -23,6 +23,7 @@ final class Svg {
   }
 
   /** Adds an element. */
+  @SuppressWarnings("AnnotateFormatMethod")
   void add(String format, Object... arguments) {
     text.append(String.format(Locale.ROOT, format, arguments)).append('\n');
   }

@@ -150,16 +150,13 @@ final class KeyDump {
 
   /** Returns the content of an answer. */
   static String text(Answer answer) {
-    if (answer instanceof Answer.Bulk bulk) {
-      return new String(bulk.bytes(), ISO_8859_1);
-    } else if (answer instanceof Answer.Simple simple) {
-      return simple.text();
-    } else if (answer instanceof Answer.Count count) {
-      return Long.toString(count.value());
-    } else if (answer instanceof Answer.Many many) {
-      return many.items().stream().map(KeyDump::text).toList().toString();
-    }
-    return answer instanceof Answer.Failure failure ? "(error) " + failure.text() : "(nil)";
+    return switch (answer) {
+      case Answer.Bulk bulk -> new String(bulk.bytes(), ISO_8859_1);
+      case Answer.Simple simple -> simple.text();
+      case Answer.Count count -> Long.toString(count.value());
+      case Answer.Many many -> many.items().stream().map(KeyDump::text).toList().toString();
+      default -> answer instanceof Answer.Failure failure ? "(error) " + failure.text() : "(nil)";
+    };
   }
 
   private static String shown(String word) {

@@ -22,6 +22,7 @@ import io.github.skywalker.util.Jvm;
 import io.github.skywalker.util.Releases;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
@@ -240,7 +241,8 @@ class ProtectedServersTest {
           await(port, "GET count", value);
         }
         var address =
-            new InetSocketAddress("127.0.0.1", ports.get(i) + Addresses.CLIENT_PORT_OFFSET);
+            new InetSocketAddress(
+                InetAddress.getLoopbackAddress(), ports.get(i) + Addresses.CLIENT_PORT_OFFSET);
         if (step.equals("--tls-allow-plain")) {
           try (Servers.Connection link = encrypted.connect(address, 20_000)) {
             assertEquals(value, KeyDump.text(link.call(Utf8.words("GET", "count"), 20_000)));

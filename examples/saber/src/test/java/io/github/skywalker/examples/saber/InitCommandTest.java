@@ -12,6 +12,7 @@ import io.github.skywalker.examples.saber.wire.Probe;
 import io.github.skywalker.paxos.DataPaths;
 import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,7 +76,9 @@ class InitCommandTest {
 
   private void awaitService() throws Exception {
     for (int port : clientPorts) {
-      Await.until("service", () -> Probe.isServing(new InetSocketAddress("127.0.0.1", port)));
+      Await.until(
+          "service",
+          () -> Probe.isServing(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
     }
   }
 

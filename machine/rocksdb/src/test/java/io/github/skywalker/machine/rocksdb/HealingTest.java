@@ -435,7 +435,7 @@ class HealingTest {
     try (Stream<Path> files = Files.walk(directory)) {
       return files
           .filter(file -> TableFiles.isTable(file.toString()))
-          .max(Comparator.comparing(file -> file.toFile().length()))
+          .max(Comparator.comparingLong(file -> file.toFile().length()))
           .orElseThrow();
     }
   }
@@ -447,8 +447,7 @@ class HealingTest {
     Server robust = servers.get(1);
     List<Server> fragile = servers.stream().filter(server -> !server.equals(robust)).toList();
     Path signal = directory.resolve("signal");
-    var _ =
-        table.propose(CODECS.command("throw-after bad " + addresses(fragile) + " " + signal));
+    var _ = table.propose(CODECS.command("throw-after bad " + addresses(fragile) + " " + signal));
     robust.await("has", "bad", "bad");
     robust.checkpoint();
     String id = robust.ask("id", "");

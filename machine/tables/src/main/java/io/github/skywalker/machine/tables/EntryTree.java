@@ -201,6 +201,7 @@ final class EntryTree {
     parent.remove(position + 1);
   }
 
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   private Node ownedChild(Node parent, int position) {
     Node child = parent.child(position);
     if (child.owner != owner) {
@@ -210,6 +211,7 @@ final class EntryTree {
     return child;
   }
 
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   private Node owned(Node node) {
     return node.owner == owner
         ? node

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests tables, their checkpoints and their digests, in memory and on RocksDB. */
 final class TableTest {
   private static final Comparator<RowKey> ORDER =
-      Comparator.comparing(RowKey::tenant).thenComparing(RowKey::number);
+      Comparator.comparing(RowKey::tenant).thenComparingInt(RowKey::number);
   private static final List<String> TENANTS = List.of("", "a", "a\0", "ab", "b");
   private static final RowKey A = new RowKey("a", 1);
   private static final RowKey B = new RowKey("b", 1);

@@ -125,7 +125,7 @@ public final class NodeReporter {
     found.forEach(group -> names.put(group.id(), requireNonNullElse(labels.group(group.id()), "")));
     return Comparator.comparing((ReadOnlyGroup group) -> !reasons.containsKey(group.id()))
         .thenComparing(group -> names.getOrDefault(group.id(), ""), Layout.NAME_ORDER)
-        .thenComparing(ReadOnlyGroup::id);
+        .thenComparingInt(ReadOnlyGroup::id);
   }
 
   /** The size of a disk and its free part, in bytes; 0 if they are unknown. */

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.controllers.health;
 
+import java.util.Collections;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.protocol.heartbeats.Hosting;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
@@ -188,7 +189,7 @@ public final class PeerGroups {
     if (heartbeat.isCurrent()) {
       peer.isCurrent = true;
     }
-    return named;
+    return Collections.unmodifiableList(named);
   }
 
   /**

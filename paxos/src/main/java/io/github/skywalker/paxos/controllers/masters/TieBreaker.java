@@ -140,7 +140,7 @@ public final class TieBreaker {
         .filter(group -> group.view().master().isPresent())
         .min(
             Comparator.comparing((ReadOnlyGroup group) -> group.id() != Catalog.GROUP)
-                .thenComparing(ReadOnlyGroup::id))
+                .thenComparingInt(ReadOnlyGroup::id))
         .orElse(null);
   }
 

@@ -130,7 +130,7 @@ public final class TimeCheck {
                     + " is right, %s",
                 millis > 0 ? "ahead" : "back",
                 describe(Math.abs(millis)),
-                describe(TimeUnit.NANOSECONDS.toMillis(SteadyClock.HOLD_NANOS)),
+                describe(SteadyClock.HOLD_NANOS / 1_000_000),
                 RESET)));
   }
 

@@ -204,6 +204,6 @@ final class CheckpointWriter {
               machine,
               printable(fault));
         });
-    boolean unused = Thread.interrupted(); // Set by a machine; it would disturb later writes.
+    var _ = Thread.interrupted(); // Set by a machine; it would disturb later writes.
   }
 }

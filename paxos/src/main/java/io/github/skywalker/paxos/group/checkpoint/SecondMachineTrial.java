@@ -83,7 +83,7 @@ final class SecondMachineTrial extends CheckpointTrial {
       log.warn("Group {}: a trial has failed on a full disk.", kept.label(), printable(thrown));
       return -1;
     } finally {
-      boolean unused = Thread.interrupted(); // Set by a machine; it would disturb later writes.
+      var _ = Thread.interrupted(); // Set by a machine; it would disturb later writes.
       kept.deleteTrialDirectory();
     }
     requireUnchanged(files);

@@ -46,7 +46,7 @@ record Difference(
       for (NodeDigests each : all) {
         ByteString digest = each.digests().get(machine);
         if (digest != null) {
-          sets.computeIfAbsent(digest, unused -> new TreeSet<>()).add(each.node());
+          sets.computeIfAbsent(digest, _ -> new TreeSet<>()).add(each.node());
         }
       }
       if (sets.size() > 1) {

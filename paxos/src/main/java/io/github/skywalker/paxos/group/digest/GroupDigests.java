@@ -59,7 +59,7 @@ final class GroupDigests {
    */
   boolean add(NodeDigests added, Set<Integer> present) {
     members = present;
-    digests.computeIfAbsent(added.instance(), unused -> new TreeMap<>()).put(added.node(), added);
+    digests.computeIfAbsent(added.instance(), _ -> new TreeMap<>()).put(added.node(), added);
     int level = Long.numberOfTrailingZeros(added.instance());
     digests.descendingKeySet().stream()
         .filter(instance -> Long.numberOfTrailingZeros(instance) == level)

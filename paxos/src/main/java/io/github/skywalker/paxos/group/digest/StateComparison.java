@@ -137,7 +137,7 @@ public final class StateComparison {
   }
 
   private synchronized GroupDigests of(int group) {
-    return groups.computeIfAbsent(group, unused -> new GroupDigests(computing.newRounds()));
+    return groups.computeIfAbsent(group, _ -> new GroupDigests(computing.newRounds()));
   }
 
   /**
@@ -210,7 +210,7 @@ public final class StateComparison {
             instance,
             printable(fault));
       } finally {
-        boolean unused = Thread.interrupted(); // Set by a machine; it would disturb later tasks.
+        var _ = Thread.interrupted(); // Set by a machine; it would disturb later tasks.
       }
     });
     return cancelled.isEmpty();
@@ -305,7 +305,7 @@ public final class StateComparison {
     Map<Difference, List<String>> places = new LinkedHashMap<>();
     news.forEach((group, difference) ->
         places
-            .computeIfAbsent(difference, unused -> new ArrayList<>())
+            .computeIfAbsent(difference, _ -> new ArrayList<>())
             .add("group " + labels.ofGroup(group) + " after instance " + instances.get(group)));
     places.forEach(this::report);
     news.forEach((group, difference) ->

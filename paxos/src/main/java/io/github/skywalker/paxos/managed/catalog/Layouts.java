@@ -130,7 +130,7 @@ public final class Layouts {
             .sorted(
                 Comparator.comparing(Layout.Host::zone)
                     .thenComparing(host -> host.member().host())
-                    .thenComparing(host -> host.member().port()))
+                    .thenComparingInt(host -> host.member().port()))
             .toList();
     List<Placement.Site> active =
         state

@@ -64,7 +64,7 @@ final class DeliveryBudget {
    * @param isRepetition whether the last step of its courier has failed
    */
   void submit(String name, boolean isRepetition, Step step) {
-    Target target = targets.computeIfAbsent(name, unused -> new Target(name, isRepetition));
+    Target target = targets.computeIfAbsent(name, _ -> new Target(name, isRepetition));
     target.waiting.add(step);
     turns.add(target);
     beginSteps();

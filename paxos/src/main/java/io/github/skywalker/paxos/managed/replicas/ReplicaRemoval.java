@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed.replicas;
 
+import java.util.Collections;
 import static io.github.skywalker.util.PrintableCopy.printable;
 
 import com.google.common.collect.Sets;
@@ -74,7 +75,7 @@ public final class ReplicaRemoval {
     released.removeAll(present);
     kept.removeAll(released);
     kept.addAll(present);
-    return released;
+    return Collections.unmodifiableSet(released);
   }
 
   /** Returns the groups whose types may still have files, although their replicas are removed. */

@@ -54,14 +54,11 @@ final class ControlCodec {
     ResultRow.Builder written = ResultRow.newBuilder();
     row.forEach((name, value) -> {
       ResultField.Builder field = written.addFieldsBuilder().setName(name);
-      if (value instanceof Long number) {
-        field.setNumber(number);
-      } else if (value instanceof Boolean flag) {
-        field.setFlag(flag);
-      } else if (value instanceof List<?> list) {
-        list.forEach(each -> field.addList(each.toString()));
-      } else {
-        field.setText(value.toString());
+      switch (value) {
+        case Long number -> field.setNumber(number);
+        case Boolean flag -> field.setFlag(flag);
+        case List<?> list -> list.forEach(each -> field.addList(each.toString()));
+        default -> field.setText(value.toString());
       }
     });
     return written.build();

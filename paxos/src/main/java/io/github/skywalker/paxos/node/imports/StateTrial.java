@@ -165,7 +165,7 @@ final class StateTrial {
       log.warn("A machine has failed to load the state for a new group.", printable(thrown));
       throw new UnfitException("the state cannot be loaded: " + ExceptionText.quote(thrown));
     } finally {
-      boolean unused = Thread.interrupted(); // Set by a machine; it would disturb later writes.
+      var _ = Thread.interrupted(); // Set by a machine; it would disturb later writes.
     }
   }
 

@@ -100,6 +100,7 @@ final class RetryTimer {
     repeatedAt = null;
   }
 
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   private void beginPause(long now) {
     long pause = periodNanos << doublings;
     long roundTrip = out.deliveries().roundTripNanos();

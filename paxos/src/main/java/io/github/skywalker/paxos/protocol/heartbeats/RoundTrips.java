@@ -45,7 +45,7 @@ public final class RoundTrips {
    */
   void answered(int node, long sent, long now) {
     Shortest first = new Shortest(now, now - sent, now - sent);
-    byNode.merge(node, first, (before, unused) -> before.with(sent, now));
+    byNode.merge(node, first, (before, _) -> before.with(sent, now));
     long[] times = byNode.values().stream().mapToLong(Shortest::nanos).sorted().toArray();
     toMajority = times[(times.length - 1) / 2];
   }

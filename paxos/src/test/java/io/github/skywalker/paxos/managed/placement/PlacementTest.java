@@ -174,13 +174,13 @@ final class PlacementTest {
       }
       for (CatalogMove move : planned) {
         List<Integer> members = new ArrayList<>(groups.get(move.getGroup()).getMembersList());
-        assertTrue(move.getFrom() == 0 || members.remove((Integer) move.getFrom()));
+        assertTrue(move.getFrom() == 0 || members.remove(/* element */ (Integer) move.getFrom()));
         assertTrue(
             move.getTo() == 0 || (!members.contains(move.getTo()) && members.add(move.getTo())));
         if (move.getSecond() != 0) {
           assertTrue(
               move.getTo() == 0
-                  ? members.remove((Integer) move.getSecond())
+                  ? members.remove(/* element */ (Integer) move.getSecond())
                   : members.add(move.getSecond()));
         }
         sizes.add(members.size());

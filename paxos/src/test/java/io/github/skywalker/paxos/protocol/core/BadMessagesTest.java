@@ -61,7 +61,7 @@ class BadMessagesTest {
           new Ballot(0, 6, -2, 4));
 
   /** The phase of node 3 while it receives the messages. */
-  private enum Role {
+  enum Role {
     IDLE,
     CANVASSING,
     PREPARING,

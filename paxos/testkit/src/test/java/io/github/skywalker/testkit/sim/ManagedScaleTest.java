@@ -258,6 +258,7 @@ class ManagedScaleTest {
     return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 
+  @SuppressWarnings("AnnotateFormatMethod")
   private static void report(String format, Object... arguments) {
     System.out.println("  " + String.format(Locale.ROOT, format, arguments));
   }

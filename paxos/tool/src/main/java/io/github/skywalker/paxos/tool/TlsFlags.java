@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.tool;
 
+import java.util.Collections;
 import io.github.skywalker.api.PasswordFile;
 import io.github.skywalker.api.TlsOptions;
 import java.io.IOException;
@@ -121,6 +122,6 @@ public final class TlsFlags {
     if (files.keyPassword().orElse(null) instanceof PasswordFile password) {
       words.addAll(List.of(PASSWORD_FILE, password.file().toString()));
     }
-    return words;
+    return Collections.unmodifiableList(words);
   }
 }

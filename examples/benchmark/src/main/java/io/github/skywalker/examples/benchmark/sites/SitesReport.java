@@ -61,7 +61,7 @@ public final class SitesReport {
       return;
     }
     entries.sort(
-        Comparator.comparing((Entry entry) -> entry.layout().members())
+        Comparator.comparingInt((Entry entry) -> entry.layout().members())
             .thenComparing(entry -> entry.layout().roundTrip()));
     printLatencies(out);
     out.println();

@@ -106,20 +106,23 @@ final class LargeValueComparison implements ValueSink {
   }
 
   private void ask(List<byte[]> words) throws IOException {
-    if (type == ValueType.LIST) {
-      transfer.expect(transfer.command("LRANGE", size, size + words.size() - 1), words);
-      size += words.size();
-    } else if (type == ValueType.SET) {
-      transfer.expect(
-          transfer.command("SMISMEMBER", words.toArray()),
-          Collections.nCopies(words.size(), Bytes.of("1")));
-      size += words.size();
-    } else if (type == ValueType.STREAM) {
-      askEntries(words);
-    } else {
-      String command = type == ValueType.HASH ? "HMGET" : "ZMSCORE";
-      transfer.expect(transfer.command(command, column(words, 0).toArray()), column(words, 1));
-      size += words.size() / 2;
+    switch (type) {
+      case ValueType.LIST -> {
+        transfer.expect(transfer.command("LRANGE", size, size + words.size() - 1), words);
+        size += words.size();
+      }
+      case ValueType.SET -> {
+        transfer.expect(
+            transfer.command("SMISMEMBER", words.toArray()),
+            Collections.nCopies(words.size(), Bytes.of("1")));
+        size += words.size();
+      }
+      case ValueType.STREAM -> askEntries(words);
+      default -> {
+        String command = type == ValueType.HASH ? "HMGET" : "ZMSCORE";
+        transfer.expect(transfer.command(command, column(words, 0).toArray()), column(words, 1));
+        size += words.size() / 2;
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.importer;
 
+import com.google.common.collect.ImmutableSet;
 import io.github.skywalker.examples.journey.client.Answer;
 import io.github.skywalker.examples.journey.keyspace.Slots;
 import io.github.skywalker.examples.service.net.Addresses;
@@ -10,11 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** A running server or cluster of Redis or Valkey. Its snapshots are deleted when it is closed. */
 public final class LiveSource implements Closeable {
@@ -102,9 +101,7 @@ public final class LiveSource implements Closeable {
               + " slots. "
               + Words.text(slots));
     }
-    return ranges.stream()
-        .map(SlotRange::master)
-        .collect(Collectors.toCollection(LinkedHashSet::new));
+    return ranges.stream().map(SlotRange::master).collect(ImmutableSet.toImmutableSet());
   }
 
   /** Prints a warning for each server that has counted changes since its snapshot. */

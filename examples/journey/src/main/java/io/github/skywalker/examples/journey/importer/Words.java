@@ -54,14 +54,13 @@ final class Words {
 
   /** Returns the text of an answer; an empty one for a null or an array. */
   static String text(Answer answer) {
-    if (answer instanceof Answer.Bulk bulk) {
-      return bulk.text();
-    } else if (answer instanceof Answer.Count count) {
-      return Long.toString(count.value());
-    } else if (answer instanceof Answer.Failure failure) {
-      return failure.text();
-    }
-    return answer instanceof Answer.Simple simple ? simple.text() : "";
+    return switch (answer) {
+      case Answer.Bulk bulk -> bulk.text();
+      case Answer.Count count -> Long.toString(count.value());
+      case Answer.Failure failure -> failure.text();
+      case Answer.Simple simple -> simple.text();
+      default -> "";
+    };
   }
 
   /** Returns the lines {@code name:value} of the answer to INFO. */

@@ -187,20 +187,22 @@ final class HashedTable extends Table {
 
   /** Tables and functions are hashed by their addresses in Lua, so they have no defined order. */
   private static int hash(Run run, Object key) {
-    if (key instanceof String text) {
-      run.step(text.length() / 16);
-      int hash = text.length();
-      for (int i = text.length() - 1; i >= 0; i--) {
-        hash ^= (hash << 5) + (hash >>> 2) + text.charAt(i);
+    return switch (key) {
+      case String text -> {
+        run.step(text.length() / 16);
+        int hash = text.length();
+        for (int i = text.length() - 1; i >= 0; i--) {
+          hash ^= (hash << 5) + (hash >>> 2) + text.charAt(i);
+        }
+        yield hash;
       }
-      return hash;
-    } else if (key instanceof Double number) {
-      long bits = Double.doubleToLongBits(number);
-      return (int) bits + (int) (bits >>> Integer.SIZE);
-    } else if (key instanceof Boolean flag) {
-      return flag ? 1 : 0;
-    }
-    return key == Values.Nil.JSON_NULL ? 0 : run.identityOf(key);
+      case Double number -> {
+        long bits = Double.doubleToLongBits(number);
+        yield (int) bits + (int) (bits >>> Integer.SIZE);
+      }
+      case Boolean flag -> flag ? 1 : 0;
+      default -> key == Values.Nil.JSON_NULL ? 0 : run.identityOf(key);
+    };
   }
 
   /** Returns the slot that a field has unless another field with the same home is there. */

@@ -44,27 +44,28 @@ final class MessagePackLibrary {
   }
 
   private void write(Object value, int depth) {
-    if (value instanceof String text) {
-      if (text.length() >= 32 && text.length() < 256) {
-        put(0xd9, text.length(), 1);
-      } else {
-        putLength(text.length(), 32, 0xa0, 0xda);
-      }
-      run.append(bytes, text);
-    } else if (value instanceof Double number) {
-      writeNumber(number);
-    } else if (value instanceof Table table && depth < PACKED_DEPTH) {
-      List<Object> keys = table.keys(run);
-      boolean isArray = Table.highestIndex(keys) == keys.size();
-      putLength(keys.size(), 16, isArray ? 0x90 : 0x80, isArray ? 0xdc : 0xde);
-      for (int i = 0; i < keys.size(); i++) {
-        if (!isArray) {
-          write(keys.get(i), depth + 1);
+    switch (value) {
+      case String text -> {
+        if (text.length() >= 32 && text.length() < 256) {
+          put(0xd9, text.length(), 1);
+        } else {
+          putLength(text.length(), 32, 0xa0, 0xda);
         }
-        write(isArray ? table.at(i + 1) : table.get(keys.get(i)), depth + 1);
+        run.append(bytes, text);
       }
-    } else {
-      put(value instanceof Boolean flag ? (flag ? 0xc3 : 0xc2) : 0xc0, 0, 0);
+      case Double number -> writeNumber(number);
+      case Table table when depth < PACKED_DEPTH -> {
+        List<Object> keys = table.keys(run);
+        boolean isArray = Table.highestIndex(keys) == keys.size();
+        putLength(keys.size(), 16, isArray ? 0x90 : 0x80, isArray ? 0xdc : 0xde);
+        for (int i = 0; i < keys.size(); i++) {
+          if (!isArray) {
+            write(keys.get(i), depth + 1);
+          }
+          write(isArray ? table.at(i + 1) : table.get(keys.get(i)), depth + 1);
+        }
+      }
+      default -> put(value instanceof Boolean flag ? (flag ? 0xc3 : 0xc2) : 0xc0, 0, 0);
     }
   }
 

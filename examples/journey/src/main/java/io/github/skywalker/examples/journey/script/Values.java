@@ -48,16 +48,14 @@ final class Values {
   }
 
   static String typeOf(Object value) {
-    if (value instanceof Nil) {
-      return value == NIL ? "nil" : "userdata";
-    } else if (value instanceof Boolean) {
-      return "boolean";
-    } else if (value instanceof Double) {
-      return "number";
-    } else if (value instanceof String) {
-      return "string";
-    }
-    return value instanceof Table ? "table" : "function";
+    return switch (value) {
+      case Nil _ -> value == NIL ? "nil" : "userdata";
+      case Boolean _ -> "boolean";
+      case Double _ -> "number";
+      case String _ -> "string";
+      case Table _ -> "table";
+      default -> "function";
+    };
   }
 
   /** Converts a number or a numeric string; null for other values. */

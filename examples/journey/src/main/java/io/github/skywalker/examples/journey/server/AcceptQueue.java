@@ -35,7 +35,7 @@ final class AcceptQueue {
     try (Socket last = new Socket()) {
       last.connect(new InetSocketAddress(host, port.getPort()), (int) timeout.toMillis());
       last.setSoTimeout((int) timeout.toMillis());
-      byte[] unused = last.getInputStream().readAllBytes();
+      var _ = last.getInputStream().readAllBytes();
     }
     // Earlier connections may still wait for other event loops.
     EventLoopGroup all = loops;

@@ -30,6 +30,7 @@ final class ScriptFinder {
   }
 
   /** Returns the command to propose in a group; null if the caller must pass it again later. */
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   Request.@Nullable Call complete(int group, CommandSpec spec, Request.Call call) {
     if (!spec.name().startsWith("evalsha") || !access.groups().isDivided()) {
       return call;

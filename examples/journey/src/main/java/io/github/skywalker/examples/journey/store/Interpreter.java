@@ -76,12 +76,17 @@ final class Interpreter implements Command.Handler<Object> {
     ByteBuffer value = execution.value();
     long time = execution.time().toEpochMilli();
     byte format = value.hasRemaining() ? value.get(value.position()) : 0;
-    if (format == RoutedProposal.FORMAT) {
-      return RoutedProposal.execute(execution, keys, this, longReplies);
-    } else if (format == SlotSteps.FORMAT) {
-      return SlotSteps.execute(execution, keys);
-    } else if (format == SessionUpdate.FORMAT) {
-      return updateSession(execution, time);
+    switch (format) {
+      case RoutedProposal.FORMAT -> {
+        return RoutedProposal.execute(execution, keys, this, longReplies);
+      }
+      case SlotSteps.FORMAT -> {
+        return SlotSteps.execute(execution, keys);
+      }
+      case SessionUpdate.FORMAT -> {
+        return updateSession(execution, time);
+      }
+      default -> {}
     }
     if (format != Proposal.FORMAT_2 && format != Proposal.FORMAT_3) {
       if (!isFormat1()) {

@@ -29,16 +29,14 @@ public final class Contents {
   }
 
   private static List<String> flatten(Answer answer) {
-    if (answer instanceof Answer.Many many) {
-      return many.items().stream().flatMap(item -> flatten(item).stream()).toList();
-    } else if (answer instanceof Answer.Bulk bulk) {
-      return List.of(Bytes.text(bulk.bytes()));
-    } else if (answer instanceof Answer.Count count) {
-      return List.of("" + count.value());
-    } else if (answer instanceof Answer.Simple simple) {
-      return List.of(simple.text());
-    }
-    return List.of(answer instanceof Answer.Failure failure ? "-" + failure.text() : "nil");
+    return switch (answer) {
+      case Answer.Many many ->
+          many.items().stream().flatMap(item -> flatten(item).stream()).toList();
+      case Answer.Bulk bulk -> List.of(Bytes.text(bulk.bytes()));
+      case Answer.Count count -> List.of("" + count.value());
+      case Answer.Simple simple -> List.of(simple.text());
+      default -> List.of(answer instanceof Answer.Failure failure ? "-" + failure.text() : "nil");
+    };
   }
 
   /** Returns the keys of the selected database, each with its expiry time and its value. */

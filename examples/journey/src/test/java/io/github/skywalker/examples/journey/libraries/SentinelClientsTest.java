@@ -171,7 +171,7 @@ class SentinelClientsTest {
   private void killTheNamedServer() throws Exception {
     jedisConfig = jedisConfig();
     Integer named = awaitNamedPort();
-    ports.remove(named);
+    ports.remove(/* element */ named);
     ports.add(0, named);
     stranded.forEach(this::awaitStranded);
 

@@ -65,7 +65,7 @@ class DamagedTableTest {
       Path table =
           files
               .filter(file -> file.toString().endsWith(".sst"))
-              .max(Comparator.comparing(file -> file.toFile().length()))
+              .max(Comparator.comparingLong(file -> file.toFile().length()))
               .orElseThrow();
       byte[] content = Files.readAllBytes(table);
       content[content.length / 2] ^= 1;

@@ -54,7 +54,7 @@ final class CommandMix {
   private static final long LIFETIME_SECONDS = 100_000;
   private static final int GROUPED_STEPS = 100;
   private static final int SEQUENCES = 6;
-  private static final String SCRIPT = "redis.setresp(%d) return redis.%s(unpack(ARGV))";
+
   private static final String[] MULTI = {"multi"};
   private static final String[] EXEC = {"exec"};
 
@@ -164,6 +164,7 @@ final class CommandMix {
   }
 
   /** Appends a step, and joins two neighbouring transactions. */
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   private static void append(List<String[]> step, List<String[]> commands) {
     boolean joins = step.get(0) == MULTI && commands.get(commands.size() - 1) == EXEC;
     if (joins) {
@@ -225,7 +226,9 @@ final class CommandMix {
     if (choice == 1 && !spec.isBlocking() && !spec.name().startsWith("eval")) {
       // Scripts return the fields of a map in no particular order.
       int protocol = spec.name().matches("xinfo|xread.*") ? 2 : 2 + random.nextInt(2);
-      String script = SCRIPT.formatted(protocol, random.nextBoolean() ? "call" : "pcall");
+      String script =
+          "redis.setresp(%d) return redis.%s(unpack(ARGV))"
+              .formatted(protocol, random.nextBoolean() ? "call" : "pcall");
       // In a read-only script, Redis refuses PFCOUNT, and checks a subcommand of XGROUP first.
       boolean isReadOnly = random.nextInt(8) == 0 && !spec.name().matches("pfcount|xgroup");
       Stream<String> head = Stream.of(isReadOnly ? "eval_ro" : "eval", script, "0");

@@ -232,7 +232,7 @@ class DatabaseTest {
     Path table =
         Collections.max(
             MoreFiles.listFiles(directory.resolve("0")),
-            Comparator.comparing(
+            Comparator.comparingLong(
                 file -> file.toString().endsWith(".sst") ? file.toFile().length() : 0));
     byte[] content = Files.readAllBytes(table);
     content[content.length / 2] ^= 1;

@@ -148,7 +148,7 @@ class DumpRestoreTest {
     for (int i = 1; i <= entries; i++) {
       number.accept(2 + isDeleted); // The entry has the fields of its node.
       node.writeBytes(new byte[] {(byte) 0xf2, (byte) i, (byte) (i >> 8), (byte) (i >> 16), 4});
-      IntStream.rangeClosed(0, fields).forEach(unused -> number.accept(0));
+      IntStream.rangeClosed(0, fields).forEach(_ -> number.accept(0));
       number.accept(fields + 3);
     }
     int length = node.size() + 7;

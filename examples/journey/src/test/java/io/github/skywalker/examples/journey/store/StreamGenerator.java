@@ -14,7 +14,6 @@ import java.util.function.Supplier;
  */
 final class StreamGenerator {
   private static final List<String> TEMPLATES = CommandGenerator.lines("stream-templates.txt");
-  private static final String SCRIPT = "redis.setresp(%d) return redis.pcall(unpack(ARGV))";
 
   private final Random random;
   private final boolean isLarge;
@@ -81,7 +80,12 @@ final class StreamGenerator {
         // Scripts return the fields of a map, and SCAN the keys, in no particular order.
         int protocol = words.get(0).matches("xinfo|xread.*") ? 2 : 2 + random.nextInt(2);
         if (!words.get(0).equals("scan")) {
-          words.addAll(0, List.of("eval", SCRIPT.formatted(protocol), "0"));
+          words.addAll(
+              0,
+              List.of(
+                  "eval",
+                  "redis.setresp(%d) return redis.pcall(unpack(ARGV))".formatted(protocol),
+                  "0"));
         }
       }
       default -> {}

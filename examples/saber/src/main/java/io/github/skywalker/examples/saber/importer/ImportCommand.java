@@ -217,7 +217,7 @@ public final class ImportCommand implements Callable<Integer> {
             ZooDefs.Ids.OPEN_ACL_UNSAFE,
             CreateMode.EPHEMERAL);
     // The next request of the session waits for the sync.
-    source.sync("/", (code, path, unused) -> {}, null);
+    source.sync("/", (code, path, _) -> {}, null);
     boolean isSame = source.exists(marker, false) != null;
     target.delete(marker, -1);
     if (isSame) {

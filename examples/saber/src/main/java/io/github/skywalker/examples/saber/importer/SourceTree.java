@@ -64,7 +64,7 @@ final class SourceTree {
   private Requests afterSync(String step) throws IOException, InterruptedException {
     Requests requests = new Requests(step, WINDOW, out);
     requests.begin(0);
-    source.sync("/", (code, path, unused) -> requests.end(Code.get(code), path), null);
+    source.sync("/", (code, path, _) -> requests.end(Code.get(code), path), null);
     requests.await();
     return requests;
   }
@@ -79,7 +79,7 @@ final class SourceTree {
     source.getData(
         entry.path,
         false,
-        (code, path, unused, data, stat) -> {
+        (code, path, _, data, stat) -> {
           entry.data = data;
           entry.stat = stat;
           bytes.addAndGet(data == null ? 0 : data.length);
@@ -90,7 +90,7 @@ final class SourceTree {
     source.getACL(
         entry.path,
         null,
-        (code, path, unused, acl, stat) -> {
+        (code, path, _, acl, stat) -> {
           entry.acl = sharedAcls.computeIfAbsent(acl, same -> same);
           end(requests, entry, code);
         },
@@ -99,7 +99,7 @@ final class SourceTree {
     source.getChildren(
         entry.path,
         false,
-        (code, path, unused, children) -> {
+        (code, path, _, children) -> {
           entry.children = children;
           end(requests, entry, code);
         },
@@ -152,7 +152,7 @@ final class SourceTree {
       source.exists(
           entry.path,
           false,
-          (code, path, unused, stat) -> {
+          (code, path, _, stat) -> {
             if (!entry.stat.equals(stat)) {
               changed.add(path);
             }

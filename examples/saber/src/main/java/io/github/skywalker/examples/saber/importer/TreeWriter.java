@@ -157,7 +157,7 @@ record TreeWriter(ZooKeeper target, PrintWriter out) {
       requests.begin(batch.size());
       target.multi(
           batch.stream().map(operation).toList(),
-          (code, path, unused, results) -> {
+          (code, path, _, results) -> {
             boolean hasExpired = isAlone && Code.get(code) == Code.NONODE;
             requests.end(hasExpired ? Code.OK : Code.get(code), paths);
           },

@@ -161,7 +161,7 @@ public final class ShellLoop {
     LineReader reader =
         LineReaderBuilder.builder()
             .terminal(terminal)
-            .completer((unused, line, candidates) -> candidates.addAll(candidates(line)))
+            .completer((_, line, candidates) -> candidates.addAll(candidates(line)))
             .history(new HistoryWithoutSecrets())
             .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
             .build();

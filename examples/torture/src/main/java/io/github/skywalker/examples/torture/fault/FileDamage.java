@@ -161,7 +161,7 @@ final class FileDamage {
       }
       default -> {
         List<Integer> others = new ArrayList<>(cluster.nodes());
-        others.remove((Integer) node);
+        others.remove(/* element */ (Integer) node);
         int other = others.get(random.nextInt(others.size()));
         return name + " replaced by " + copyAnyFile(other, file) + " of node " + other;
       }

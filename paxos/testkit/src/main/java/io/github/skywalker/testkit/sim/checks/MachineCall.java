@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.checks;
 
+import java.util.Collections;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.MessageReply;
@@ -154,6 +155,6 @@ record MachineCall(
       // A node ignores the output for a reply.
       list.add(commands.get(i).reply().isPresent() ? null : outputs[i]);
     }
-    return list;
+    return Collections.unmodifiableList(list);
   }
 }

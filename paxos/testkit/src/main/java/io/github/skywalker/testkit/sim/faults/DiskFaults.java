@@ -61,7 +61,7 @@ final class DiskFaults {
       founders.add(id);
     }
     while (damageable.size() < (script.swarm.founders - 1) / 2) {
-      damageable.add(founders.remove(random.nextInt(founders.size())));
+      damageable.add(founders.remove(/* index */ random.nextInt(founders.size())));
     }
   }
 

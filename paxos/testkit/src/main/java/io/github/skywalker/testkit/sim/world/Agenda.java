@@ -72,6 +72,7 @@ public final class Agenda {
   }
 
   /** Adds a description to the action that is being played. */
+  @SuppressWarnings("AnnotateFormatMethod")
   public void note(String format, Object... arguments) {
     played.put(playing, String.format(Locale.ROOT, format, arguments));
   }

@@ -21,6 +21,7 @@ public final class Judge {
    * @param invariant the violated invariant
    * @param format describes the violation, with its arguments
    */
+  @SuppressWarnings("AnnotateFormatMethod")
   public void fail(String invariant, String format, Object... arguments) {
     if (failure == null) {
       failure = invariant + ": " + String.format(Locale.ROOT, format, arguments);

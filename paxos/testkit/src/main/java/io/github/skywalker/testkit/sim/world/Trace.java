@@ -48,6 +48,7 @@ public final class Trace {
    * Adds an event that users of the library understand. Node 0 stands for events that concern
    * several nodes.
    */
+  @SuppressWarnings("AnnotateFormatMethod")
   public void event(int node, String format, Object... arguments) {
     line(node, format, arguments);
     if (keepsEvents && events.size() < MAX_EVENTS) {
@@ -59,6 +60,7 @@ public final class Trace {
   }
 
   /** Adds a line to the timeline of a node. Node 0 stands for events that concern all nodes. */
+  @SuppressWarnings("AnnotateFormatMethod")
   public void line(int node, String format, Object... arguments) {
     if (!keepsLines) {
       return;
