@@ -48,37 +48,9 @@ public record Execution(
     Validity validity,
     int format) {
 
-  /** Creates an execution in the newest format, for the unit test of a machine. */
-  public Execution(
-      int group,
-      long instance,
-      int origin,
-      ByteBuffer value,
-      Instant time,
-      int version,
-      boolean isDiskFull,
-      Effects effects,
-      Optional<String> sender,
-      Optional<MessageReply> reply,
-      Validity validity) {
-    this(
-        group,
-        instance,
-        origin,
-        value,
-        time,
-        version,
-        isDiskFull,
-        effects,
-        sender,
-        reply,
-        validity,
-        9);
-  }
-
   /**
-   * Creates the execution of a proposal, for the unit test of a machine. It has version 0, enough
-   * disk space, and {@link Effects#NONE}.
+   * Creates the execution of a proposal, for the unit test of a machine. It has version 0, the
+   * newest format, enough disk space, and {@link Effects#NONE}.
    */
   public static Execution of(int group, long instance, int origin, ByteBuffer value, Instant time) {
     return new Execution(
@@ -92,7 +64,8 @@ public record Execution(
         Effects.NONE,
         Optional.empty(),
         Optional.empty(),
-        Validity.UNCHECKED);
+        Validity.UNCHECKED,
+        9);
   }
 
   /** Returns a copy of the proposed bytes. It belongs to the caller. */

@@ -18,7 +18,7 @@ final class ExecutedVersions {
   /** Begins with version 0 for the machines of this node. */
   ExecutedVersions(List<StateMachine> machines) {
 
-    this.supported = MachineVersions.supportedBy(machines);
+    this.supported = StateMachines.versionsOf(machines);
   }
 
   /** Returns the version in which a machine executes the present value. */

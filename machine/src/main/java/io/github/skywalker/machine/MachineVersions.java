@@ -1,9 +1,7 @@
 package io.github.skywalker.machine;
 
-import io.github.skywalker.api.StateMachine;
 import java.nio.ByteBuffer;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,13 +30,6 @@ public record MachineVersions(SortedMap<Integer, Integer> byMachine) {
     MachineVersions versions =
         byMachine.isEmpty() ? NONE : new MachineVersions(new TreeMap<>(byMachine));
     return versions.isNone() ? NONE : versions;
-  }
-
-  /** Returns the highest versions that the code of some machines supports. */
-  public static MachineVersions supportedBy(List<StateMachine> machines) {
-    Map<Integer, Integer> versions = new TreeMap<>();
-    machines.forEach(machine -> versions.put(machine.machineId(), machine.version()));
-    return of(versions);
   }
 
   /** Returns the version of a machine; 0 if it has none. */

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -361,5 +362,12 @@ public final class StateMachines {
   /** Returns the connection between the machines and the feed. Thread: any. */
   public MachineFeed feed() {
     return feed;
+  }
+
+  /** Returns the highest versions that the code of some machines supports. */
+  public static MachineVersions versionsOf(List<StateMachine> machines) {
+    Map<Integer, Integer> versions = new TreeMap<>();
+    machines.forEach(machine -> versions.put(machine.machineId(), machine.version()));
+    return MachineVersions.of(versions);
   }
 }

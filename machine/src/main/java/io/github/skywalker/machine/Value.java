@@ -57,11 +57,7 @@ public final class Value {
    * @param ballot the ballot in which the node is prepared
    * @param tokenBase the {@link BuiltInState#tokenBase} if this is the group's first master; or 0
    */
-  public record Mastership(int node, long leaseNanos, Ballot ballot, long tokenBase) {
-    public Mastership(int node, long leaseNanos, Ballot ballot) {
-      this(node, leaseNanos, ballot, 0);
-    }
-  }
+  public record Mastership(int node, long leaseNanos, Ballot ballot, long tokenBase) {}
 
   public static final Value NOOP = ValueCodec.noop();
 

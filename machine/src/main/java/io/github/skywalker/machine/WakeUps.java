@@ -1,11 +1,11 @@
 package io.github.skywalker.machine;
 
-import java.util.Collections;
 import static java.util.stream.Collectors.toUnmodifiableList;
 
 import io.github.skywalker.api.StateMachine;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 

@@ -115,7 +115,7 @@ class BuiltInStateTest {
   }
 
   private static Value mastership(int node, Ballot ballot) {
-    return Value.mastership(new Value.Mastership(node, 1, ballot));
+    return Value.mastership(new Value.Mastership(node, 1, ballot, 0));
   }
 
   @Test

@@ -46,13 +46,13 @@ class ValueCodecTest {
                       new MembershipChange.Add(new Member(4, "zürich.example", 65_535)),
                       new MembershipChange.Remove(3),
                       new MembershipChange.Replace(2, new Member(5, "::1", 1))))),
-          Value.mastership(new Value.Mastership(3, 10_000_000_000L, new Ballot(9, 8, 3, 2))),
+          Value.mastership(new Value.Mastership(3, 10_000_000_000L, new Ballot(9, 8, 3, 2), 0)),
           Value.mastership(
               new Value.Mastership(
                   Integer.MAX_VALUE,
                   Long.MAX_VALUE,
-                  new Ballot(
-                      Long.MAX_VALUE, Long.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE))));
+                  new Ballot(Long.MAX_VALUE, Long.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE),
+                  0)));
 
   private static Entry entry(int node, int boot, long sequence, long fence, String payload) {
     byte[] bytes = ("--" + payload + "--").getBytes(java.nio.charset.StandardCharsets.UTF_8);

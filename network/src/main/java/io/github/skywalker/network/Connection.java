@@ -175,8 +175,7 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
   }
 
   final void send(Hello hello) {
-    var _ =
-        channel().writeAndFlush(Frames.of(channel().alloc(), hello), channel().voidPromise());
+    var _ = channel().writeAndFlush(Frames.of(channel().alloc(), hello), channel().voidPromise());
   }
 
   final void sendAndClose(Hello last) {

@@ -223,8 +223,7 @@ public final class Dialer implements ClientTransport, AutoCloseable {
 
     private void write(MessageLite message) {
       if (channel != null && channel.isActive()) {
-        var _ =
-            channel.writeAndFlush(Frames.of(channel.alloc(), message), channel.voidPromise());
+        var _ = channel.writeAndFlush(Frames.of(channel.alloc(), message), channel.voidPromise());
       }
     }
 

@@ -127,8 +127,7 @@ final class ReplyWriter implements ReplyQueue.Outlet {
         replies,
         part -> {
           GroupReplies frame = GroupReplies.newBuilder().addAllReplies(part).build();
-          var _ =
-              channel.writeAndFlush(Frames.of(channel.alloc(), frame), channel.voidPromise());
+          var _ = channel.writeAndFlush(Frames.of(channel.alloc(), frame), channel.voidPromise());
         });
     if (reserved > 0 || events > 0) {
       writeThen(

@@ -1,6 +1,5 @@
 package io.github.skywalker.network;
 
-import java.util.Collections;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.util.Clock;
 import io.netty.util.NetUtil;
@@ -10,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

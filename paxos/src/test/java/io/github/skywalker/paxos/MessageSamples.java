@@ -41,7 +41,8 @@ public final class MessageSamples {
                   new MembershipChange.Add(new Member(4, "four.example", 7004)),
                   new MembershipChange.Remove(1),
                   new MembershipChange.Replace(3, new Member(5, "five", 7005)))));
-  static final Value MASTERSHIP = Value.mastership(new Value.Mastership(2, 2_000_000_000L, BALLOT));
+  static final Value MASTERSHIP =
+      Value.mastership(new Value.Mastership(2, 2_000_000_000L, BALLOT, 0));
 
   static final List<Value> VALUES = List.of(Value.NOOP, BATCH, CHANGE, MASTERSHIP);
 

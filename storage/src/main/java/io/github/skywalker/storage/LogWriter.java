@@ -408,8 +408,7 @@ public final class LogWriter {
   private void setIdleTimer() {
     if (!idleTimerSet && failure == null) {
       idleTimerSet = true;
-      var _ =
-          loop.at(Math.max(idleSince, clock.nanos() - IDLE_NANOS) + IDLE_NANOS, this::idle);
+      var _ = loop.at(Math.max(idleSince, clock.nanos() - IDLE_NANOS) + IDLE_NANOS, this::idle);
     }
   }
 

@@ -42,8 +42,7 @@ public final class CallbackFuture<T extends @Nullable Object> extends Completabl
     var _ =
         source.handle((value, failure) ->
             failure == null ? future.complete(value) : future.completeExceptionally(failure));
-    var _ =
-        future.handle((value, failure) -> future.isCancelled() && source.cancel(false));
+    var _ = future.handle((value, failure) -> future.isCancelled() && source.cancel(false));
     return future;
   }
 

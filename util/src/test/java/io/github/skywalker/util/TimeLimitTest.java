@@ -48,8 +48,7 @@ final class TimeLimitTest {
 
   private static void block() {
     Gate present = gate;
-    var _ =
-        Uninterruptibles.awaitUninterruptibly(present.open, LONGEST_SECONDS, TimeUnit.SECONDS);
+    var _ = Uninterruptibles.awaitUninterruptibly(present.open, LONGEST_SECONDS, TimeUnit.SECONDS);
     present.left = true;
   }
 

@@ -62,7 +62,8 @@ class CoordinationMachineTest {
             Effects.NONE,
             Optional.empty(),
             Optional.empty(),
-            Validity.UNCHECKED));
+            Validity.UNCHECKED,
+            /* format= */ 9));
   }
 
   private ByteBuffer execute(Bytes command) {

@@ -64,8 +64,7 @@ class SuspensionTest extends ThreeNodes {
   @ParameterizedTest
   @ValueSource(strings = {"nothing", "resume", "close", "close in the grace period"})
   void workBeyondTheGracePeriodHasNoSuccessorUntilItEnds(String next) {
-    var _ =
-        a.coordination.suspend(next.endsWith("period") ? LONG : Duration.ZERO, () -> isIdle);
+    var _ = a.coordination.suspend(next.endsWith("period") ? LONG : Duration.ZERO, () -> isIdle);
     VirtualBed.pass(Duration.ofMillis(100));
     if (next.equals("resume")) {
       a.coordination.resume();

@@ -1,6 +1,5 @@
 package io.github.skywalker.machine.feed;
 
-import java.util.Collections;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.Catalog;
@@ -10,6 +9,7 @@ import io.github.skywalker.proto.RequiredVersion;
 import io.github.skywalker.storage.disk.SpillStore;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -10,6 +10,7 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.MachineVersions;
+import io.github.skywalker.machine.StateMachines;
 import io.github.skywalker.machine.VersionRaise;
 import io.github.skywalker.paxos.group.checkpoint.NewMachines;
 import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
@@ -82,7 +83,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     this.peers = services.peers().facts();
     this.newMachines = newMachines;
     this.openedBy = context.clock().nanos() + 2 * services.resources().options().lease().toNanos();
-    this.supported = MachineVersions.supportedBy(options.machines());
+    this.supported = StateMachines.versionsOf(options.machines());
     Map<Integer, Integer> since = new TreeMap<>();
     for (StateMachine machine : options.machines()) {
       machine.feedOptions().ifPresent(feed -> since.put(machine.machineId(), feed.sinceVersion()));

@@ -143,8 +143,7 @@ final class Surveys {
     }
     if (view.catalogUpTo() < question.getCatalogUpTo() && !isCatchingUp) {
       isCatchingUp = true; // Otherwise a follower would learn only with the next heartbeat.
-      var _ =
-          access.catchUp().whenCompleteAsync((upTo, failure) -> isCatchingUp = false, loop);
+      var _ = access.catchUp().whenCompleteAsync((upTo, failure) -> isCatchingUp = false, loop);
     }
     network.send(
         node,

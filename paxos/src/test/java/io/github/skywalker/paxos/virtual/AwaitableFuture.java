@@ -26,8 +26,7 @@ final class AwaitableFuture<T> extends CompletableFuture<T> {
     var _ =
         source.handle((value, failure) ->
             failure == null ? future.complete(value) : future.completeExceptionally(failure));
-    var _ =
-        future.handle((value, failure) -> future.isCancelled() && source.cancel(false));
+    var _ = future.handle((value, failure) -> future.isCancelled() && source.cancel(false));
     return future;
   }
 

@@ -5,6 +5,7 @@ import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.Validity;
+import io.github.skywalker.storage.node.NodeDirectory;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -68,7 +69,8 @@ public final class RecordingEffects implements Effects {
         this,
         sender,
         reply,
-        Validity.UNCHECKED);
+        Validity.UNCHECKED,
+        NodeDirectory.NEWEST_FORMAT);
   }
 
   /** Sets whether {@link #send} refuses all messages. Default: false. */

@@ -1,6 +1,5 @@
 package io.github.skywalker.storage.checkpoint;
 
-import java.util.Collections;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;

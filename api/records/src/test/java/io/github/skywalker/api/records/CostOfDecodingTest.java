@@ -201,7 +201,8 @@ class CostOfDecodingTest {
                     Effects.NONE,
                     Optional.empty(),
                     Optional.empty(),
-                    validity)));
+                    validity,
+                    /* format= */ 9)));
   }
 
   @Test

@@ -65,7 +65,8 @@ class MessageRepliesTest {
             Effects.NONE,
             Optional.of("south"),
             Optional.empty(),
-            Validity.UNCHECKED));
+            Validity.UNCHECKED,
+            /* format= */ 9));
   }
 
   @Test

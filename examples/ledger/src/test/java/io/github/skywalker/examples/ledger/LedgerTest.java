@@ -57,7 +57,8 @@ final class LedgerTest {
                 Effects.NONE,
                 Optional.empty(),
                 Optional.empty(),
-                Validity.UNCHECKED)),
+                Validity.UNCHECKED,
+                /* format= */ 9)),
         UTF_8);
   }
 

@@ -149,7 +149,8 @@ final class ReleasedMachineTest {
                 effects,
                 Optional.empty(),
                 Optional.empty(),
-                Validity.UNCHECKED));
+                Validity.UNCHECKED,
+                /* format= */ 9));
     lines.add(new String((byte[]) reply, ISO_8859_1));
     return lines;
   }

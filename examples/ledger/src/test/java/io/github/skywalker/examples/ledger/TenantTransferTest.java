@@ -72,7 +72,8 @@ final class TenantTransferTest {
             new Recorder(),
             sender,
             reply,
-            Validity.UNCHECKED);
+            Validity.UNCHECKED,
+            /* format= */ 9);
     return new String(ledger.execute(execution), UTF_8);
   }
 

@@ -49,7 +49,8 @@ final class JobsTest {
                 Effects.NONE,
                 Optional.empty(),
                 Optional.empty(),
-                Validity.UNCHECKED)));
+                Validity.UNCHECKED,
+                /* format= */ 9)));
   }
 
   private void enqueue(String id, long delayMillis, int priority) throws Exception {

@@ -94,7 +94,8 @@ class MachineReplacementTest {
               Effects.NONE,
               Optional.empty(),
               Optional.empty(),
-              Validity.UNCHECKED));
+              Validity.UNCHECKED,
+              /* format= */ 9));
     }
 
     Checkpoint.Snapshot capture() throws IOException {

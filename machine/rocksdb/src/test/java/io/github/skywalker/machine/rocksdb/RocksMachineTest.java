@@ -92,7 +92,8 @@ class RocksMachineTest {
                 Effects.NONE,
                 Optional.empty(),
                 Optional.empty(),
-                Validity.UNCHECKED));
+                Validity.UNCHECKED,
+                /* format= */ 9));
       }
       return executeAll(executions)[commands.size() - 1];
     }

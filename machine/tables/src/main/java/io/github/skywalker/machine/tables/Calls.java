@@ -177,8 +177,7 @@ final class Calls {
   }
 
   private static void postpone(byte[] timer, Transaction transaction) {
-    var _ =
-        transaction.setTimer(timer, transaction.cause().time().toEpochMilli() + RETRY_MILLIS);
+    var _ = transaction.setTimer(timer, transaction.cause().time().toEpochMilli() + RETRY_MILLIS);
     transaction.finish();
   }
 }

@@ -37,8 +37,7 @@ final class MemoryStates implements TableStateBuilder.Sink {
     checkState(!trees.isEmpty(), "The builder is finished or closed");
     checkState(shardKey != null || shards == 0, "A row of shards needs shardOf");
     checkState(shardKey == null || shards > 0, "A row of a single group has no key of a shard");
-    var _ =
-        trees.get(shardKey == null ? 0 : Shard.indexOf(shardKey, shards)).replace(key, value);
+    var _ = trees.get(shardKey == null ? 0 : Shard.indexOf(shardKey, shards)).replace(key, value);
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.controllers.health;
 
-import java.util.Collections;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.protocol.heartbeats.Hosting;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
@@ -8,6 +7,7 @@ import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
 import io.github.skywalker.proto.Heartbeat;
 import io.github.skywalker.util.NodeIds;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.managed.replicas;
 
-import java.util.Collections;
 import static io.github.skywalker.util.PrintableCopy.printable;
 
 import com.google.common.collect.Sets;
@@ -16,6 +15,7 @@ import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.Labels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.protocol.core;
 
-import com.google.common.primitives.Ints;
 import io.github.skywalker.paxos.protocol.core.Message.Learn;
 import java.util.Arrays;
 import java.util.Set;
@@ -91,9 +90,19 @@ final class LogComparison {
 
   /** A connection was made. */
   void connected(int peer) {
-    if (!Ints.contains(uncompared, peer)) {
-      uncompared = Ints.concat(uncompared, new int[] {peer});
+    if (!isUncompared(peer)) {
+      uncompared = Arrays.copyOf(uncompared, uncompared.length + 1);
+      uncompared[uncompared.length - 1] = peer;
     }
+  }
+
+  private boolean isUncompared(int peer) {
+    for (int each : uncompared) {
+      if (each == peer) {
+        return true;
+      }
+    }
+    return false;
   }
 
   boolean isUnasked() {
@@ -102,7 +111,7 @@ final class LogComparison {
 
   /** A leader has announced its count. Called before this node takes further values as chosen. */
   void announced(int leader, long now) {
-    if (Ints.contains(uncompared, leader) || isUnasked()) {
+    if (isUncompared(leader) || isUnasked()) {
       ask(leader, now);
     }
   }
@@ -122,7 +131,7 @@ final class LogComparison {
    */
   boolean precedesLearning(int peer, long now) {
     boolean isLast = instance != 0 && instance == instances.chosenUpTo();
-    boolean isDue = Ints.contains(uncompared, peer) || isUnasked() || isLast;
+    boolean isDue = isUncompared(peer) || isUnasked() || isLast;
     return isDue && ask(peer, now) && instance == instances.chosenUpTo();
   }
 

@@ -1,8 +1,8 @@
 package io.github.skywalker.paxos.protocol.core;
 
-import com.google.common.primitives.Ints;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -169,8 +169,10 @@ final class Requests {
   void connected(int node) {
     if (reads != null) {
       reads.connected(node);
-    } else if (!state.builtIn().membership().contains(node) && !Ints.contains(strangers, node)) {
-      strangers = Ints.concat(strangers, new int[] {node});
+    } else if (!state.builtIn().membership().contains(node)
+        && Arrays.stream(strangers).noneMatch(each -> each == node)) {
+      strangers = Arrays.copyOf(strangers, strangers.length + 1);
+      strangers[strangers.length - 1] = node;
     }
   }
 

@@ -88,7 +88,7 @@ class Phase2Test {
   }
 
   private static Value masterEntry() {
-    return Value.mastership(new Value.Mastership(1, 1_000, BALLOT));
+    return Value.mastership(new Value.Mastership(1, 1_000, BALLOT, 0));
   }
 
   private static Value change() {

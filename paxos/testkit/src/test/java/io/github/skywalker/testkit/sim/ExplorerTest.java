@@ -65,8 +65,7 @@ final class ExplorerTest {
     SeedDeadline simulator =
         new SeedDeadline(Duration.ofMillis(50), seed -> result(seed, never.join()));
     try {
-      var _ =
-          new Explorer(simulator, new Seed(Scenario.SWARM, 1), file, "abc123").run(() -> true);
+      var _ = new Explorer(simulator, new Seed(Scenario.SWARM, 1), file, "abc123").run(() -> true);
 
       assertTrue(Files.readString(file).contains("no end within"));
       assertTrue(simulator.run(Seed.parse("7")).failure().contains("not run"));

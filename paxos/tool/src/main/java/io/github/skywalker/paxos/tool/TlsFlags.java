@@ -1,11 +1,11 @@
 package io.github.skywalker.paxos.tool;
 
-import java.util.Collections;
 import io.github.skywalker.api.PasswordFile;
 import io.github.skywalker.api.TlsOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

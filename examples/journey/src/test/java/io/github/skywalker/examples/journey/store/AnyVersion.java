@@ -95,7 +95,8 @@ public interface AnyVersion extends AutoCloseable {
                   Effects.NONE,
                   Optional.empty(),
                   Optional.empty(),
-                  Validity.UNCHECKED));
+                  Validity.UNCHECKED,
+                  /* format= */ 9));
       return output instanceof Replies ? output + " in " + (work() - before) + " steps" : "";
     }
 

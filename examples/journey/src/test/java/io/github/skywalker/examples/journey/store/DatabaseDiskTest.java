@@ -183,7 +183,8 @@ class DatabaseDiskTest {
                     Effects.NONE,
                     Optional.empty(),
                     Optional.empty(),
-                    Validity.UNCHECKED));
+                    Validity.UNCHECKED,
+                    /* format= */ 9));
             database.flush();
           }
         });

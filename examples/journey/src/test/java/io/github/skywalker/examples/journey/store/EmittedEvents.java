@@ -36,7 +36,8 @@ public final class EmittedEvents implements Effects {
                 this,
                 Optional.empty(),
                 Optional.empty(),
-                Validity.UNCHECKED));
+                Validity.UNCHECKED,
+                /* format= */ 9));
   }
 
   public FeedPosition end() {

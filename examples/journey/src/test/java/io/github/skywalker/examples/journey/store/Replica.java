@@ -81,7 +81,8 @@ final class Replica implements AutoCloseable {
               Effects.NONE,
               Optional.empty(),
               Optional.empty(),
-              Validity.UNCHECKED));
+              Validity.UNCHECKED,
+              /* format= */ 9));
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }

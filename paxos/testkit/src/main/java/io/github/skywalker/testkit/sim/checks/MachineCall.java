@@ -1,6 +1,5 @@
 package io.github.skywalker.testkit.sim.checks;
 
-import java.util.Collections;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.MessageReply;
@@ -12,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -131,7 +131,8 @@ record MachineCall(
               effects,
               command.sender(),
               command.reply().map(MachineCall::copyOf),
-              Validity.UNCHECKED));
+              Validity.UNCHECKED,
+              NodeDirectory.NEWEST_FORMAT));
     }
     List<@Nullable Object> passed = new ArrayList<>();
     machine.executeEach(

@@ -258,8 +258,7 @@ final class PromisesRun {
             .filter(host -> LocalReplica.of(Script.node(host), idOf("sender")).report().isMaster())
             .findFirst()
             .orElseThrow();
-    var _ =
-        Script.node(master).propose(idOf("sender"), "send target 0 doubtful".getBytes(UTF_8));
+    var _ = Script.node(master).propose(idOf("sender"), "send target 0 doubtful".getBytes(UTF_8));
     while (!receivers.containsKey("doubtful")) {
       script.pass(script.swarm.hopNanos / 8);
       cluster.endIfFailed();
