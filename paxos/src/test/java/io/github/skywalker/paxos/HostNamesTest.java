@@ -133,6 +133,9 @@ final class HostNamesTest {
     private NodeOptions.Builder options(int id) {
       return NodeOptions.builder()
           .self(members.get(id - 1))
+          .trustedNetwork(true) // A name that does not resolve yet is beyond loopback.
+          .clusterName("names")
+          .mayFound(true)
           .dataDirectory(directory.resolve("node-" + id))
           .segmentBytes(4 << 20)
           .diskReserveBytes(1 << 20)

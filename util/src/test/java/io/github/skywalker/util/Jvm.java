@@ -75,6 +75,9 @@ public final class Jvm {
   public ProcessBuilder builder() {
     List<String> command = new ArrayList<>(wrapper);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    // Like the launchers of the services.
+    command.add("--enable-native-access=ALL-UNNAMED");
+    command.add("--sun-misc-unsafe-memory-access=allow");
     command.addAll(options);
     command.addAll(List.of("-cp", classPath));
     command.addAll(program);

@@ -9,7 +9,6 @@ import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.Validity;
-import io.github.skywalker.machine.rocksdb.RocksDatabase;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
 import io.github.skywalker.util.Releases;
 import java.io.IOException;
@@ -37,7 +36,7 @@ final class ReleasedMachineTest {
 
   private final Random random = new Random(1);
 
-  /** Runs the released machine with the API of this build. */
+  /** Runs the released machine and its classes for RocksDB with the API of this build. */
   private static final class ReleasedClasses extends URLClassLoader {
     ReleasedClasses(String jar) throws IOException {
       super(new URL[] {Path.of(jar).toUri().toURL()}, Ledger.class.getClassLoader());
@@ -46,7 +45,8 @@ final class ReleasedMachineTest {
     @Override
     protected synchronized Class<?> loadClass(String name, boolean resolve)
         throws ClassNotFoundException {
-      if (!name.startsWith(Ledger.class.getPackageName())) {
+      if (!name.startsWith(Ledger.class.getPackageName())
+          && !name.startsWith(RocksEngine.class.getPackageName())) {
         return super.loadClass(name, resolve);
       }
       Class<?> loaded = findLoadedClass(name);
@@ -57,6 +57,11 @@ final class ReleasedMachineTest {
       Constructor<?> constructor = loadClass(Ledger.class.getName()).getDeclaredConstructors()[0];
       constructor.setAccessible(true);
       return (QueryMachine) constructor.newInstance(arguments);
+    }
+
+    AutoCloseable newEngine() throws ReflectiveOperationException {
+      Object builder = loadClass(RocksEngine.class.getName()).getMethod("builder").invoke(null);
+      return (AutoCloseable) builder.getClass().getMethod("build").invoke(builder);
     }
 
     Object newestRelease() throws ReflectiveOperationException {
@@ -92,8 +97,13 @@ final class ReleasedMachineTest {
   @Test
   void theMachineOfTheLastReleaseIsEqualInItsNewestVersion() throws Exception {
     try (ReleasedClasses classes = new ReleasedClasses(Releases.jar("--ledger"));
+        AutoCloseable released = classes.newEngine();
         RocksEngine engine = RocksEngine.builder().build()) {
-      RocksDatabase database = engine.open(directory.resolve("released"));
+      Object database =
+          released
+              .getClass()
+              .getMethod("open", Path.class)
+              .invoke(released, directory.resolve("released"));
       assertEqualRepliesAndCheckpoints(
           classes.newLedger(database, classes.newestRelease()), engine);
     }

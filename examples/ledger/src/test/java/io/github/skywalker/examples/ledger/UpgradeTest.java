@@ -83,9 +83,10 @@ final class UpgradeTest {
     found(founder);
     run(founder, Main.class, "open", "acme", "a0", "--nodes=" + address(1));
     operate("checkpoint");
-    run(founder, Main.class, "deposit", "acme", "a0", ++deposited, "--nodes=" + address(1));
+    run(founder, Main.class, "deposit", "acme", "a0", 1, "--nodes=" + address(1));
     run(founder, TOOL, "backup", "--to=backup", "--admin=" + admin(1), "--admin-token-file=token");
-    run(founder, Main.class, "deposit", "acme", "a0", ++deposited, "--nodes=" + address(1));
+    run(founder, Main.class, "deposit", "acme", "a0", 1, "--nodes=" + address(1));
+    deposited = 2;
     for (int node = 1; node <= 3; node++) {
       nodes.stop(node, PATIENCE_SECONDS);
     }

@@ -10,11 +10,13 @@ import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 
@@ -82,21 +84,29 @@ public interface AnyVersion extends AutoCloseable {
     @Override
     public String execute(byte[] value, long time, int version) throws Exception {
       long before = work();
+      Object[] components = {
+        0,
+        executedUpTo() + 1,
+        1,
+        ByteBuffer.wrap(value),
+        Instant.ofEpochMilli(time),
+        version,
+        false,
+        Effects.NONE,
+        Optional.empty(),
+        Optional.empty(),
+        Validity.UNCHECKED,
+        8 // The format, which the last release lacks.
+      };
+      Class<?>[] types =
+          Arrays.stream(Execution.class.getRecordComponents())
+              .map(RecordComponent::getType)
+              .toArray(Class<?>[]::new);
       Object output =
           database.execute(
-              new Execution(
-                  0,
-                  executedUpTo() + 1,
-                  1,
-                  ByteBuffer.wrap(value),
-                  Instant.ofEpochMilli(time),
-                  version,
-                  false,
-                  Effects.NONE,
-                  Optional.empty(),
-                  Optional.empty(),
-                  Validity.UNCHECKED,
-                  /* format= */ 9));
+              Execution.class
+                  .getConstructor(types)
+                  .newInstance(Arrays.copyOf(components, types.length)));
       return output instanceof Replies ? output + " in " + (work() - before) + " steps" : "";
     }
 
