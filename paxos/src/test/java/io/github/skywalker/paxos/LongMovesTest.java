@@ -222,6 +222,7 @@ final class LongMovesTest {
   void aFullNodeTakesThePlaceOfAWitnessWithOneCopy() throws IOException {
     cluster.nodes.witnesses = Set.of(2);
     cluster.start(3, 3);
+    cluster.await(COPY_TIME, "cleaning", () -> hasDeletedLog(0) && hasDeletedLog(1));
 
     replace(2);
 
@@ -234,6 +235,7 @@ final class LongMovesTest {
   void aFullMemberBesideAWitnessIsReplacedWithOneCopy() throws IOException {
     cluster.nodes.witnesses = Set.of(2);
     cluster.start(3, 3);
+    cluster.await(COPY_TIME, "cleaning", () -> hasDeletedLog(0) && hasDeletedLog(1));
 
     replace(1);
 

@@ -138,7 +138,8 @@ final class LongSubscriptionTest {
     FeedSubscription subscription = feed().fromOldest().listen(this::take);
 
     cluster.await(COPY_TIME, "the end", () -> subscription.ended().isCompletedExceptionally());
-    assertTrue(subscription.ended().toString().contains("is no longer kept"));
+    String reason = subscription.ended().exceptionNow().getMessage();
+    assertTrue(reason.contains("is no longer kept"), reason);
   }
 
   @Test

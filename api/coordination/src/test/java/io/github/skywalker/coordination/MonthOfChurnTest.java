@@ -236,7 +236,7 @@ class MonthOfChurnTest {
       TestProcess process =
           new TestProcess(
               client.handle("locks"), name, CoordinationOptions.DEFAULT.withLease(TIMEOUT));
-      var _ = process.lock(name);
+      Hold hold = process.lock(name);
       create(name, TYPE);
       // This subscription ends with its client, and the next one is closed before.
       await(client.feeds().group(lasting).listen(event -> {}).started());
@@ -252,6 +252,7 @@ class MonthOfChurnTest {
       await(subscription.ended());
       await(client.feeds().group(name).removeConsumer(name));
       cluster.catalog(0).deleteGroup(name).join();
+      await(hold.release());
       await(process.coordination.closeAsync());
     }
   }
@@ -263,7 +264,10 @@ class MonthOfChurnTest {
     int guest = cluster.id(place);
     VirtualBed.pass(HEARTBEAT_PERIOD); // A node counts as working after a round of heartbeats.
     awaitLayout(MonthOfChurnTest::isSettled);
-    cluster.catalog(0).moveReplica("lasting-0", cluster.id(place % 3), guest).join();
+    // The balance may have made such a move already.
+    if (ManagedCluster.replicasOn(cluster.catalog(0).layout(), guest) == 0) {
+      cluster.catalog(0).moveReplica("lasting-0", cluster.id(place % 3), guest).join();
+    }
     awaitLayout(layout -> ManagedCluster.replicasOn(layout, guest) > 0 && isSettled(layout));
     for (int i = 0; i < JOBS_PER_DAY; i++) {
       runJob();

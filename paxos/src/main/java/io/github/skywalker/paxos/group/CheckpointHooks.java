@@ -73,7 +73,7 @@ record CheckpointHooks(
             inUse,
             checks,
             this,
-            life::view,
+            life,
             resources.world().seed());
     return new GroupCheckpointing(
         scheduler,

@@ -154,7 +154,7 @@ public final class Group {
             () -> resources.loops().ofQueries(id),
             advance, // The node watches only the groups with news.
             replica::awaitsState,
-            resources.founding()::obstacle,
+            resources.founding(),
             this::step);
     this.checkpointing =
         kept == null
@@ -175,7 +175,7 @@ public final class Group {
                         applier,
                         resources.trials(),
                         services.facts().typeOf(id),
-                        life::view,
+                        life,
                         life::stepAtOnce),
                     post)
                 .create(replica, newMachines, logFailed);

@@ -9,6 +9,7 @@ import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.WaitingReads;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
+import io.github.skywalker.paxos.runtime.StaticFounding;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.CallbackFuture;
 import io.github.skywalker.util.Clock;
@@ -145,7 +146,7 @@ public final class GroupReads {
   private final Clock clock;
   private final Applier applier;
   private final BooleanSupplier awaitsState;
-  private final Supplier<@Nullable String> whyNotFounded;
+  private final StaticFounding founding;
   private final Consumer<Event> step;
   private final Quota places;
   private final SpillStore results;
@@ -199,11 +200,11 @@ public final class GroupReads {
       Supplier<Executor> queryLane,
       Runnable onSlowRead,
       BooleanSupplier awaitsState,
-      Supplier<@Nullable String> whyNotFounded,
+      StaticFounding founding,
       Consumer<Event> step) {
     this.onSlowRead = onSlowRead;
     this.awaitsState = awaitsState;
-    this.whyNotFounded = whyNotFounded;
+    this.founding = founding;
     this.queryLane = queryLane;
     this.results = results;
     this.context = context;
@@ -233,7 +234,7 @@ public final class GroupReads {
       @Nullable Callable<?> function,
       boolean isOfLibrary) {
     long nanos = Objects.requireNonNullElse(timeout, context.options().proposeTimeout()).toNanos();
-    String unfounded = whyNotFounded.get();
+    String unfounded = founding.obstacle();
     if (unfounded != null) {
       return CompletableFuture.failedFuture(failure(Status.UNAVAILABLE, unfounded));
     }

@@ -8,13 +8,14 @@ import io.github.skywalker.paxos.protocol.life.Setup;
 import io.github.skywalker.paxos.protocol.life.Situation;
 import io.github.skywalker.util.RunLoop;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Steps the {@link Life} of a replica, and passes its effects on.
  *
  * <p>Thread: any, unless a method says otherwise. The life is guarded by this object.
  */
-public final class LifeLoop {
+public final class LifeLoop implements Supplier<LifeView> {
 
   /** The other parts of the replica. */
   interface Host {
@@ -41,6 +42,12 @@ public final class LifeLoop {
 
   /** Returns the state after the last step. */
   public LifeView view() {
+    return view;
+  }
+
+  /** Like {@link #view}. A method reference would cost each replica another object. */
+  @Override
+  public LifeView get() {
     return view;
   }
 

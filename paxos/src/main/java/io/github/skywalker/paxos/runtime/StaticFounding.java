@@ -19,7 +19,8 @@ public final class StaticFounding {
   private final CompletableFuture<Void> allowed = new CompletableFuture<>();
   private final String obstacle;
 
-  StaticFounding(NodeOptions options, boolean isLogEmpty) {
+  /** Begins the wait, unless the node has data, founds no group, or may found by itself. */
+  public StaticFounding(NodeOptions options, boolean isLogEmpty) {
     int self = options.self().nodeId();
     for (GroupOptions group : options.groups()) {
       // The import of the state is the request for such a group.

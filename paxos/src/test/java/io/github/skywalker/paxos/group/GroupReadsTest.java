@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeObserver;
+import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
@@ -20,11 +22,13 @@ import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.WaitingReads;
 import io.github.skywalker.paxos.runtime.BackgroundWork;
 import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.paxos.runtime.StaticFounding;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.RunLoop;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -109,7 +113,12 @@ class GroupReadsTest {
           () -> queryTasks::add,
           () -> {},
           () -> false,
-          () -> null,
+          new StaticFounding(
+              NodeOptions.builder()
+                  .self(new Member(1, "127.0.0.1", 1))
+                  .dataDirectory(Path.of("unused"))
+                  .build(),
+              false),
           steps::add);
 
   private CompletableFuture<String> askCaptured(List<String> calls) {

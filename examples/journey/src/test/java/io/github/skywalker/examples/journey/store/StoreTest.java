@@ -117,7 +117,7 @@ class StoreTest {
       assertTrue(alone.contains("TRYAGAIN"), alone);
       start(2);
       servers.get(1).node().ready().get();
-      assertEquals("OK", client.ask("set", "k", "v").toString());
+      await(1, "OK", "set", "k", "v"); // The server notices the end of an outage after its node.
       assertEquals("1", client.ask("incr", "n").toString());
       assertEquals("OK", client.ask("mset", "{a}1", "1", "{a}2", "2").toString());
       assertTrue(client.ask("journey", "reset-time").toString().contains("status=OK"));
