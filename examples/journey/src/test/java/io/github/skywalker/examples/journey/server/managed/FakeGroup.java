@@ -11,6 +11,7 @@ import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.api.Feeds;
 import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.examples.journey.store.EmittedEvents;
 import io.github.skywalker.examples.journey.store.ManagedReplica;
@@ -122,7 +123,10 @@ final class FakeGroup {
               case "feeds" ->
                   Reflection.newProxy(Feeds.class, (feeds, group, id) -> feed(null, null));
               case "query" -> answer(arguments[1], arguments[2]);
-              case "propose" -> execute((byte[]) arguments[1]);
+              case "propose" -> // A node refuses a command for a later version before the log.
+                  ((ProposeOptions) arguments[2]).requiredVersion() > version
+                      ? null
+                      : execute((byte[]) arguments[1]);
               default -> throw new UnsupportedOperationException(method.getName());
             });
   }
