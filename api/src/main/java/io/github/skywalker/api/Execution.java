@@ -65,7 +65,7 @@ public record Execution(
         Optional.empty(),
         Optional.empty(),
         Validity.UNCHECKED,
-        9);
+        LogFormat.present());
   }
 
   /** Returns a copy of the proposed bytes. It belongs to the caller. */

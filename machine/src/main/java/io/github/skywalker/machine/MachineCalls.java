@@ -2,6 +2,7 @@ package io.github.skywalker.machine;
 
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FailedExecution;
+import io.github.skywalker.api.LogFormat;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;
@@ -98,7 +99,6 @@ public final class MachineCalls {
   }
 
   /** Executes the entries of a value for one machine, and returns their outputs. */
-  @SuppressWarnings("NullAway") // does not see the annotation of the outputs in another module
   @Nullable Object[] execute(
       StateMachine machine, long instance, List<Execution> executions, Holder holder)
       throws MachineFailedException {
@@ -107,20 +107,8 @@ public final class MachineCalls {
     Outputs outputs = new Outputs(count, holder);
     begin(machine.machineId());
     try {
-      switch (method) {
-        case EXECUTE -> { // As the default methods do, but the failing command is known.
-          while (outputs.count < count) {
-            outputs.accept(machine.execute(executions.get(outputs.count)));
-          }
-        }
-        case EXECUTE_ALL -> {
-          for (Object output :
-              Objects.requireNonNull(machine.executeAll(executions), "the outputs are null")) {
-            outputs.accept(output);
-          }
-        }
-        case EXECUTE_EACH -> machine.executeEach(executions, outputs);
-      }
+      int format = count == 0 ? LogFormat.present() : executions.getFirst().format();
+      var _ = LogFormat.call(format, () -> call(machine, method, executions, outputs));
     } catch (Throwable fault) {
       MachineFailure failure = describe(instance, fault);
       OptionalInt only =
@@ -139,6 +127,27 @@ public final class MachineCalls {
           new MachineFailure(group, instance, calledMachine, problem, null, List.of()), 0, count);
     }
     return outputs.all;
+  }
+
+  @SuppressWarnings("NullAway") // does not see the annotation of the outputs in another module
+  private static Outputs call(
+      StateMachine machine, Method method, List<Execution> executions, Outputs outputs)
+      throws Exception {
+    switch (method) {
+      case EXECUTE -> { // As the default methods do, but the failing command is known.
+        while (outputs.count < outputs.all.length) {
+          outputs.accept(machine.execute(executions.get(outputs.count)));
+        }
+      }
+      case EXECUTE_ALL -> {
+        for (Object output :
+            Objects.requireNonNull(machine.executeAll(executions), "the outputs are null")) {
+          outputs.accept(output);
+        }
+      }
+      case EXECUTE_EACH -> machine.executeEach(executions, outputs);
+    }
+    return outputs;
   }
 
   /** Describes an exception of a machine in a call that has no command. */

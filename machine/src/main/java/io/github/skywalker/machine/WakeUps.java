@@ -2,6 +2,7 @@ package io.github.skywalker.machine;
 
 import static java.util.stream.Collectors.toUnmodifiableList;
 
+import io.github.skywalker.api.LogFormat;
 import io.github.skywalker.api.StateMachine;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -57,7 +58,8 @@ final class WakeUps {
       try {
         Optional<Instant> due = machine.wakeUpTime();
         if (due.isPresent() && !due.get().isAfter(now)) {
-          while (machine.wakeUpStep(now, machines.feed().effectsOf(id), format)
+          while (LogFormat.call(
+                  format, () -> machine.wakeUpStep(now, machines.feed().effectsOf(id), format))
               && !machines.areStopped()) {
             calls.begin(id); // Many steps are no call that hangs.
           }

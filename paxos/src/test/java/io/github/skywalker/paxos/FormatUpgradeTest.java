@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.LocalReplica;
+import io.github.skywalker.api.LogFormat;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -149,7 +150,15 @@ final class FormatUpgradeTest {
     try (TestCluster cluster = new TestCluster(directory, 1, 1)) {
       createOldDirectory(cluster, 1);
       cluster.nodeOptions =
-          node -> node.group(cluster.group(1, 1, execution -> formats.add(execution.format())));
+          node ->
+              node.group(
+                  cluster.group(
+                      1,
+                      1,
+                      execution -> {
+                        assertEquals(execution.format(), LogFormat.present());
+                        return formats.add(execution.format());
+                      }));
       cluster.start(1).ready().join();
       assertEquals(Status.OK, cluster.node(1).propose(1, new byte[1]).join().status());
       assertEquals(NEW, finalizeAt(cluster, 1));

@@ -27,6 +27,9 @@ final class CborReader {
 
   final Limits limits;
 
+  /** The form of the names that were read so far. */
+  CborWriter.Form form = CborWriter.Form.PRESENT;
+
   private final byte[] bytes;
   private final int end;
   private int position;

@@ -29,6 +29,15 @@ final class CborWriter implements AutoCloseable {
   /** A lower number is part of the first byte. This one says that the number is the next byte. */
   static final int ONE_BYTE_FOLLOWS = 24;
 
+  /** How records are written. */
+  enum Form {
+    PRESENT,
+    /** Without the annotations that only the field of a component has. */
+    FORMAT_8,
+    /** With the values of the fields in place of those of the accessors, for a comparison. */
+    FIELDS
+  }
+
   /** An element of a set or a pair of a map, with the item of its key, and its place. */
   record Element(Object key, int start, int end) {}
 
@@ -46,18 +55,23 @@ final class CborWriter implements AutoCloseable {
       ThreadLocal.withInitial(() -> new byte[][] {NO_BYTES});
 
   final Limits limits;
+  final Form form;
+
+  /** Whether a written record has a constructor or an accessor of its own. */
+  boolean mayChange;
 
   private final byte[][] spare = SPARE.get();
   private byte[] bytes = spare[0];
   private int size;
   private int version;
 
-  CborWriter() {
-    this(Limits.NO_VERSION);
+  CborWriter(Form form) {
+    this(Limits.NO_VERSION, form);
   }
 
   /** Creates a writer that limits the fields of a version. */
-  CborWriter(int limitedVersion) {
+  CborWriter(int limitedVersion, Form form) {
+    this.form = form;
     limits = new Limits(limitedVersion);
     spare[0] = NO_BYTES; // The accessor of a record may use a codec too.
   }

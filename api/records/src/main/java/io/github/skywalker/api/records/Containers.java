@@ -94,7 +94,8 @@ final class Containers {
         doubtUnlessAscending(elements, in);
       }
       return isSet
-          ? Collections.unmodifiableSet(new DecodedMap(element, elements, elements).keySet())
+          ? Collections.unmodifiableSet(
+              new DecodedMap(element, in.form, elements, elements).keySet())
           : Collections.unmodifiableList(Arrays.asList(elements));
     }
 
@@ -157,7 +158,9 @@ final class Containers {
       }
       in.end();
       doubtUnlessAscending(keys, in);
-      return size == 0 ? empty() : Collections.unmodifiableMap(new DecodedMap(key, keys, values));
+      return size == 0
+          ? empty()
+          : Collections.unmodifiableMap(new DecodedMap(key, in.form, keys, values));
     }
 
     @Override

@@ -16,12 +16,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class DecodedMap extends AbstractMap<@Nullable Object, @Nullable Object> {
   private final Shape keyShape;
+  private final CborWriter.Form form;
   private final @Nullable Object[] keys;
   private final @Nullable Object[] values;
 
   /** Takes over the arrays. {@link RecordCodec} rejects bytes whose keys do not ascend. */
-  DecodedMap(Shape keyShape, @Nullable Object[] keys, @Nullable Object[] values) {
+  DecodedMap(
+      Shape keyShape, CborWriter.Form form, @Nullable Object[] keys, @Nullable Object[] values) {
     this.keyShape = keyShape;
+    this.form = form;
     this.keys = keys;
     this.values = values;
   }
@@ -32,7 +35,7 @@ final class DecodedMap extends AbstractMap<@Nullable Object, @Nullable Object> {
     if (key instanceof String && keyShape == Scalars.TEXT) {
       return key;
     }
-    try (CborWriter out = new CborWriter()) {
+    try (CborWriter out = new CborWriter(form)) {
       out.write(keyShape, key);
       return out.itemOf(key, 0);
     }

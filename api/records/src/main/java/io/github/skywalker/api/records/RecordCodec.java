@@ -1,9 +1,12 @@
 package io.github.skywalker.api.records;
 
+import io.github.skywalker.api.LogFormat;
+import io.github.skywalker.api.records.CborWriter.Form;
 import io.github.skywalker.api.typed.Codec;
 import io.github.skywalker.api.typed.RefusedException;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.util.Arrays;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -127,6 +130,8 @@ public final class RecordCodec<T> implements Codec<T> {
    * Returns the bytes of a value.
    *
    * @throws IllegalArgumentException if it contains null or malformed text, or exceeds a limit
+   * @throws ChangedValueException if decoding would give a value with other fields, or fail. Only a
+   *     value with a record that has a constructor or an accessor of its own is decoded for that.
    */
   @Override
   public byte[] encode(T value) {
@@ -141,15 +146,49 @@ public final class RecordCodec<T> implements Codec<T> {
    * @throws RefusedException if the value has too many fields
    */
   public byte[] encodeToStore(T value, int groupVersion) {
-    return write(value, groupVersion, CborWriter::toBytes);
+    return write(value, groupVersion, out -> checkedBytes(value, out));
   }
 
   byte[] encodeAny(@Nullable Object value) {
-    return write(value, Limits.NO_VERSION, CborWriter::toBytes);
+    return write(value, Limits.NO_VERSION, out -> checkedBytes(value, out));
+  }
+
+  /** Format 8 has no check, so that its log has the same results in each release. */
+  private byte[] checkedBytes(@Nullable Object value, CborWriter out) {
+    byte[] bytes = out.toBytes();
+    if (!out.mayChange || out.form == Form.FORMAT_8) {
+      return bytes;
+    }
+    try {
+      if (Arrays.equals(fieldsOf(value), fieldsOf(decode(bytes)))) {
+        return bytes;
+      }
+    } catch (IOException | Mismatch | RefusedException lost) {
+      throw new ChangedValueException("A value of " + name, lost);
+    }
+    throw new ChangedValueException("A value of " + name, null);
+  }
+
+  private byte[] fieldsOf(@Nullable Object value) {
+    try (CborWriter out = new CborWriter(Form.FIELDS)) {
+      out.write(shape, value);
+      return out.toBytes();
+    }
+  }
+
+  /** Returns this codec, unless its type {@linkplain UnusableTypes cannot work} in a service. */
+  RecordCodec<T> usable() {
+    try {
+      UnusableTypes.refuse(shape);
+      return this;
+    } catch (Mismatch mismatch) {
+      throw invalid("Cannot store ", name, mismatch);
+    }
   }
 
   private <R> R write(@Nullable Object value, int limitedVersion, Function<CborWriter, R> result) {
-    try (CborWriter out = new CborWriter(limitedVersion)) {
+    Form form = LogFormat.present() >= 9 ? Form.PRESENT : Form.FORMAT_8;
+    try (CborWriter out = new CborWriter(limitedVersion, form)) {
       out.write(shape, value);
       return result.apply(out);
     } catch (Mismatch mismatch) {
@@ -183,7 +222,7 @@ public final class RecordCodec<T> implements Codec<T> {
     try {
       CborReader in = new CborReader(bytes, 0, bytes.length, limitedVersion);
       Object value = shape.read(in);
-      if (!in.isExact() && !hasBytes(value, bytes)) {
+      if (!in.isExact() && !hasBytes(value, bytes, in.form)) {
         throw new Mismatch(
             "the decoded value has other bytes. They were not written by this codec, or the"
                 + " constructor of a record changes a stored value");
@@ -194,8 +233,8 @@ public final class RecordCodec<T> implements Codec<T> {
     }
   }
 
-  private boolean hasBytes(@Nullable Object value, byte[] bytes) {
-    try (CborWriter again = new CborWriter()) {
+  private boolean hasBytes(@Nullable Object value, byte[] bytes, Form form) {
+    try (CborWriter again = new CborWriter(form)) {
       again.write(shape, value);
       return again.hasWritten(bytes);
     }

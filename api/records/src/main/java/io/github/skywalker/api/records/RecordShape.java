@@ -3,6 +3,7 @@ package io.github.skywalker.api.records;
 import io.github.skywalker.api.typed.RefusedException;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -23,6 +24,10 @@ final class RecordShape implements Shape {
 
   private static final Object[] NO_ARGUMENTS = {};
 
+  private static final String MODULE_OF_TABLES = "io.github.skywalker.machine.tables";
+
+  final RecordCode code;
+
   private final Class<?> type;
   private final int since;
   private final Constructor<?> constructor;
@@ -30,17 +35,32 @@ final class RecordShape implements Shape {
   /** By the position of the component. */
   private final List<Method> accessors;
 
+  /** By the position of the component. One is null if its package is exported, but not open. */
+  private final @Nullable Field[] javaFields;
+
   /** Filled after the construction, because a field can contain this record again. */
   private final SortedMap<String, Part> fields = new TreeMap<>();
 
   /** The values of {@link #fields}. */
   private Part[] sorted = {};
 
+  /** Like {@link #fields}, but without the annotations that format 8 has ignored. */
+  private final SortedMap<String, Part> fieldsOfFormat8 = new TreeMap<>();
+
+  private Part[] sortedInFormat8 = {};
+
   RecordShape(Class<?> type) {
     this.type = type;
+    this.code = RecordCode.of(type);
     this.since = Shapes.sinceOf(type);
     RecordComponent[] components = type.getRecordComponents();
     this.accessors = Stream.of(components).map(each -> open(each.getAccessor())).toList();
+    this.javaFields = new Field[components.length];
+    for (int i = 0; i < components.length; i++) {
+      Field field = Shapes.fieldOf(components[i]);
+      javaFields[i] = field != null && field.trySetAccessible() ? field : null;
+    }
+    openToTables();
     try {
       this.constructor =
           open(
@@ -61,34 +81,60 @@ final class RecordShape implements Shape {
     return member;
   }
 
-  void add(Part field) {
+  /** Tables encode their keys themselves. An application opens its package to this module only. */
+  private void openToTables() {
+    Module own = RecordShape.class.getModule();
+    Module its = type.getModule();
+    if (own.getLayer() != null && its.isOpen(type.getPackageName(), own)) {
+      own.getLayer()
+          .findModule(MODULE_OF_TABLES)
+          .ifPresent(tables -> its.addOpens(type.getPackageName(), tables));
+    }
+  }
+
+  void add(Part field, Part inFormat8) {
     Shapes.addOnce(fields, field);
+    if (fieldsOfFormat8.containsKey(field.name())
+        || fieldsOfFormat8.putIfAbsent(inFormat8.name(), inFormat8) != null
+        || fields.getOrDefault(inFormat8.name(), field).position() != field.position()) {
+      throw new Mismatch(
+          "@StoredAs gives one field the name that another one has in the source, and version 0.8.0"
+              + " has ignored it with this compiler. If that version has stored the record, remove"
+              + " the annotation. Otherwise rename the other field in the source");
+    }
     sorted = fields.values().toArray(Part[]::new);
+    sortedInFormat8 = fieldsOfFormat8.values().toArray(Part[]::new);
   }
 
   @Override
   public void write(Object value, CborWriter out) {
     Object record = Shapes.cast(type, value);
-    out.limits.count(sorted);
-    @Nullable Object[] values = new Object[sorted.length];
+    Part[] parts = out.form == CborWriter.Form.FORMAT_8 ? sortedInFormat8 : sorted;
+    out.limits.count(parts);
+    out.mayChange |= !code.onlyKeepsFields();
+    @Nullable Object[] values = new Object[parts.length];
     int written = 0;
-    for (int i = 0; i < sorted.length; i++) {
-      values[i] = valueOf(sorted[i], record);
+    for (int i = 0; i < parts.length; i++) {
+      values[i] = valueOf(parts[i], record, out.form);
       written += values[i] == ABSENT ? 0 : 1;
     }
     out.uses(since);
     out.beginFields(written);
-    for (int i = 0; i < sorted.length; i++) {
+    for (int i = 0; i < parts.length; i++) {
       if (values[i] != ABSENT) {
-        write(sorted[i], values[i], out);
+        write(parts[i], values[i], out);
       }
     }
     out.end();
   }
 
-  private @Nullable Object valueOf(Part field, Object record) {
+  private @Nullable Object valueOf(Part field, Object record, CborWriter.Form form) {
     try {
-      Object value = accessors.get(field.position()).invoke(record, NO_ARGUMENTS);
+      Field direct = form == CborWriter.Form.FIELDS ? javaFields[field.position()] : null;
+      Object value =
+          direct != null
+              ? direct.get(record)
+              : accessors.get(field.position()).invoke(record, NO_ARGUMENTS);
       return field.shape().isEmpty(value) ? ABSENT : value;
     } catch (ReflectiveOperationException failure) {
       throw thrownBy("its accessor", failure).in(field.name());
@@ -122,6 +168,10 @@ final class RecordShape implements Shape {
       in.doubt();
       String name = in.text();
       Part field = fields.get(name);
+      if (field == null) {
+        field = fieldsOfFormat8.get(name);
+        in.form = CborWriter.Form.FORMAT_8;
+      }
       if (field == null) {
         throw Shapes.unknown("field", name);
       }

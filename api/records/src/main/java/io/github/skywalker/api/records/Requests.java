@@ -33,7 +33,7 @@ final class Requests<T> {
         add(type, since, request.arguments().get(0), shapes);
       }
     });
-    this.codec = new RecordCodec<>(marker, kind, choice);
+    this.codec = new RecordCodec<T>(marker, kind, choice).usable();
   }
 
   private void add(ResolvedType type, int since, ResolvedType result, Shapes shapes) {
@@ -44,7 +44,7 @@ final class Requests<T> {
     }
     String name = "the result " + result + " of " + type;
     try {
-      results.put(type.raw(), new RecordCodec<>(result.raw(), name, shapes.of(result)));
+      results.put(type.raw(), new RecordCodec<>(result.raw(), name, shapes.of(result)).usable());
     } catch (Mismatch mismatch) {
       throw RecordCodec.invalid("Cannot store ", name, mismatch);
     }

@@ -57,7 +57,8 @@ public final class Service {
    * @param requests records that implement {@link Command} or {@link Query}, or sealed interfaces
    *     of such records
    * @throws IllegalArgumentException if a class is none of these, two commands or two queries have
-   *     the same name, or a field or a result has a type that is not supported
+   *     the same name, or a field or a result has a type that is not supported or cannot work, such
+   *     as a map with arrays as keys
    */
   public static Service of(Class<?>... requests) {
     Map<ResolvedType, Integer> declared = new LinkedHashMap<>();
@@ -89,7 +90,7 @@ public final class Service {
    *     line end, or a type is not supported
    */
   public Service withTable(String name, Type key, Type row) {
-    Table table = new Table(RecordCodec.ofType(key), RecordCodec.ofType(row));
+    Table table = new Table(RecordCodec.ofType(key), RecordCodec.ofType(row).usable());
     Map<String, Table> all = new TreeMap<>(tables);
     Table before = all.put(name, table);
     if (before != null && !(before.key.type().equals(key) && before.row.type().equals(row))) {
@@ -116,7 +117,7 @@ public final class Service {
       throw new IllegalArgumentException(
           "A service has one type of events; declare a sealed interface of all of them");
     }
-    RecordCodec<?> codec = RecordCodec.ofType(event);
+    RecordCodec<?> codec = RecordCodec.ofType(event).usable();
     return new Service(commands, queries, tables, codec, Math.max(version, codec.version()));
   }
 

@@ -1,7 +1,9 @@
 package io.github.skywalker.api.records;
 
 import io.github.skywalker.api.records.Shape.Part;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
 import java.util.Collections;
 import java.util.HashMap;
@@ -12,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the shapes of declared types. Its methods throw {@link Mismatch}. Thread: one. */
 final class Shapes {
@@ -79,12 +83,40 @@ final class Shapes {
       RecordComponent each = components[i];
       try {
         Shape shape = of(type.resolve(each.getGenericType()));
-        record.add(new Part(nameOf(each, each.getName()), sinceOf(each), i, shape));
+        String name = nameOf(annotated(each, StoredAs.class), each.getName());
+        record.add(
+            new Part(name, sinceOf(annotated(each, Since.class)), i, shape),
+            new Part(nameOf(each, each.getName()), sinceOf(each), i, shape));
       } catch (Mismatch mismatch) {
         throw mismatch.in(each.getName());
       }
     }
     return record;
+  }
+
+  /** Returns the place of an annotation. Kotlin 1.9 puts it on the field, and not the component. */
+  private static AnnotatedElement annotated(
+      RecordComponent component, Class<? extends Annotation> kind) {
+    Field field = fieldOf(component);
+    if (field == null || !field.isAnnotationPresent(kind)) {
+      return component;
+    }
+    Annotation other = component.getAnnotation(kind);
+    if (other != null && !other.equals(field.getAnnotation(kind))) {
+      throw new Mismatch(
+          "the component and its field have different values of @"
+              + kind.getSimpleName()
+              + "; keep one");
+    }
+    return field;
+  }
+
+  /** Returns the field of a component; null if a tool has given it another name. */
+  static @Nullable Field fieldOf(RecordComponent component) {
+    return Stream.of(component.getDeclaringRecord().getDeclaredFields())
+        .filter(field -> field.getName().equals(component.getName()))
+        .findAny()
+        .orElse(null);
   }
 
   /**

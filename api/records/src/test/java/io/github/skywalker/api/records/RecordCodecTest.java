@@ -184,7 +184,7 @@ class RecordCodecTest {
   @Test
   void theBytesCannotSelectAnotherClass() {
     for (String name : List.of(Figure.Dot.class.getName(), "Unchecked", "a\nb")) {
-      CborWriter out = new CborWriter();
+      CborWriter out = new CborWriter(CborWriter.Form.PRESENT);
       out.beginFields(1);
       out.text(name);
       out.beginFields(0);

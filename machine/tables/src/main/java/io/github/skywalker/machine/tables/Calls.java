@@ -7,6 +7,7 @@ import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FiredTimers;
 import io.github.skywalker.api.MessageReply;
+import io.github.skywalker.api.records.ChangedValueException;
 import io.github.skywalker.api.records.Command;
 import io.github.skywalker.api.records.Query;
 import io.github.skywalker.api.records.Result;
@@ -77,6 +78,8 @@ final class Calls {
       }
       transaction.finish();
       return result;
+    } catch (ChangedValueException ofEventOrMessage) {
+      throw new RefusedException(String.valueOf(ofEventOrMessage.getMessage()));
     } finally {
       present = null;
     }
@@ -171,6 +174,8 @@ final class Calls {
     var _ = transaction.setTimer(timer, null);
     try {
       change(transaction, () -> timers.fire(timer));
+    } catch (ChangedValueException ofEventOrMessage) {
+      throw new RefusedException(String.valueOf(ofEventOrMessage.getMessage()));
     } finally {
       wakeUpBytes += transaction.changedBytes();
     }

@@ -2,6 +2,9 @@ package io.github.skywalker.machine.tables;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.github.skywalker.api.LogFormat;
+import io.github.skywalker.api.records.ChangedValueException;
+import io.github.skywalker.api.typed.RefusedException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -37,7 +40,26 @@ final class KeyCodec<K> {
                   + " may be unable to read it. Check groupVersion() before you use a new constant",
               Layout.nameOf(prefix), out.version, groupVersion));
     }
-    return out.toBytes();
+    byte[] stored = out.toBytes();
+    if (type.isRecord() && LogFormat.present() >= 9) {
+      requireReturn(value, stored);
+    }
+    return stored;
+  }
+
+  /** Refuses a key that a constructor or an accessor would change. */
+  private void requireReturn(K value, byte[] stored) {
+    IllegalStateException failure = null;
+    try {
+      if (key.coding().areSame().test(value, decode(stored))) {
+        return;
+      }
+    } catch (IllegalStateException unreadable) {
+      failure = unreadable;
+    }
+    String what = "A key of \"" + Layout.nameOf(prefix) + '"';
+    throw new RefusedException(
+        String.valueOf(new ChangedValueException(what, failure).getMessage()));
   }
 
   /**

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.primitives.Primitives;
 import com.google.common.primitives.Shorts;
 import com.google.common.primitives.SignedBytes;
+import io.github.skywalker.api.records.RecordCodec;
 import io.github.skywalker.api.records.Since;
 import io.github.skywalker.api.records.StoredAs;
 import io.github.skywalker.api.typed.RefusedException;
@@ -23,8 +24,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +52,14 @@ record KeyField(String path, Class<?> type, Coding coding, List<KeyField> parts)
   private static final int TIME = 0x34;
   private static final int DATE_TIME = 0x35;
 
-  record Coding(BiConsumer<Object, KeyWriter> writer, Function<KeyReader, Object> reader) {}
+  record Coding(
+      BiConsumer<Object, KeyWriter> writer,
+      Function<KeyReader, Object> reader,
+      BiPredicate<@Nullable Object, @Nullable Object> areSame) {
+    Coding(BiConsumer<Object, KeyWriter> writer, Function<KeyReader, Object> reader) {
+      this(writer, reader, Objects::deepEquals);
+    }
+  }
 
   private static final Map<Class<?>, Coding> SIMPLE = simpleCodings();
 
@@ -121,6 +131,8 @@ record KeyField(String path, Class<?> type, Coding coding, List<KeyField> parts)
       accessors.add(accessible(part.getAccessor(), type));
     }
     Constructor<?> constructor = accessible(constructorOf(type, accessors), type);
+    List<Function<Object, @Nullable Object>> fields =
+        accessors.stream().map(KeyField::fieldOf).toList();
     Coding coding =
         new Coding(
             (key, out) -> {
@@ -138,8 +150,37 @@ record KeyField(String path, Class<?> type, Coding coding, List<KeyField> parts)
               } catch (ReflectiveOperationException failure) {
                 throw new IllegalArgumentException("its constructor has thrown", failure);
               }
+            },
+            (one, other) -> {
+              boolean areSame = one != null && other != null;
+              for (int i = 0; areSame && i < parts.size(); i++) {
+                Function<Object, @Nullable Object> field = fields.get(i);
+                areSame =
+                    parts
+                        .get(i)
+                        .coding
+                        .areSame
+                        .test(field.apply(requireNonNull(one)), field.apply(requireNonNull(other)));
+              }
+              return areSame;
             });
     return new KeyField(path, type, coding, List.copyOf(parts));
+  }
+
+  /** Reads the field behind an accessor. A package that is exported, but not open, hides it. */
+  private static Function<Object, @Nullable Object> fieldOf(Method accessor) {
+    for (Field field : accessor.getDeclaringClass().getDeclaredFields()) {
+      if (field.getName().equals(accessor.getName()) && field.trySetAccessible()) {
+        return key -> {
+          try {
+            return field.get(key);
+          } catch (IllegalAccessException impossible) {
+            throw new IllegalStateException(impossible);
+          }
+        };
+      }
+    }
+    return key -> valueOf(accessor, key);
   }
 
   private static Constructor<?> constructorOf(Class<?> record, List<Method> accessors) {
@@ -152,6 +193,9 @@ record KeyField(String path, Class<?> type, Coding coding, List<KeyField> parts)
   }
 
   private static <T extends AccessibleObject> T accessible(T member, Class<?> record) {
+    if (!record.getModule().isOpen(record.getPackageName(), KeyField.class.getModule())) {
+      var _ = RecordCodec.of(record); // Passes the application's "opens" on to this module.
+    }
     checkArgument(
         member.trySetAccessible(),
         "The key %s is not accessible; add \"opens %s;\" to its module",

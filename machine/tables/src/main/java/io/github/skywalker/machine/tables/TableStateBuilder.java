@@ -110,7 +110,7 @@ public final class TableStateBuilder implements Closeable {
 
     /** Sets the value of a key. */
     public <K, V> void put(Table<K, V> table, K key, V value) throws IOException {
-      byte[] stored = table.keys.encode(key);
+      byte[] stored = table.keys.encodeToStore(key, Integer.MAX_VALUE);
       byte[] bytes = table.encodeAny(value);
       if ((long) Transaction.ENTRY_BYTES + stored.length + bytes.length > Transaction.MAX_BYTES) {
         throw new RefusedException(
@@ -122,7 +122,8 @@ public final class TableStateBuilder implements Closeable {
     /** Sets the timer of a key. If its time has passed, it fires when the group begins. */
     public <K> void set(Timers<K> timers, K key, Instant time) throws IOException {
       long millis = Timers.millisOf(time, Instant.EPOCH);
-      sink.put(shardKey, timers.keys.encode(key), Longs.toByteArray(millis));
+      sink.put(
+          shardKey, timers.keys.encodeToStore(key, Integer.MAX_VALUE), Longs.toByteArray(millis));
     }
   }
 }
