@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.ProviderMismatchException;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /** Saves the state of a machine to files, and loads it from them. */
 public interface Checkpoint {
@@ -48,6 +49,32 @@ public interface Checkpoint {
    */
   default boolean needsTrial() {
     return true;
+  }
+
+  /**
+   * Reads and decodes the whole state, for the trial of an import. A machine whose {@link #restore}
+   * leaves files unread, or values undecoded, finds their faults here. It is called after that
+   * method, with the same directory, on a machine that serves no replica. Thread: the loop of
+   * imports.
+   *
+   * @return the number of rows or other items. Default: empty; the trial then compares digests or
+   *     checkpoints to learn whether the machine has found anything.
+   * @throws IOException if a part is damaged or does not fit. The import is then refused.
+   */
+  default OptionalLong verify(Path directory) throws IOException {
+    return OptionalLong.empty();
+  }
+
+  /**
+   * Estimates the heap that {@link #restore} needs for the files of an import, which is refused
+   * beforehand if the heap is too small. It is not called for a machine that stores its own state.
+   * Thread: the loop of imports.
+   *
+   * @param fileBytes the size of all files, which is the default
+   * @throws IOException if the files cannot be read
+   */
+  default long heapBytesOf(Path directory, long fileBytes) throws IOException {
+    return fileBytes;
   }
 
   /**

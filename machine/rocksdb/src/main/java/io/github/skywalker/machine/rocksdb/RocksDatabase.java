@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.Options;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -416,6 +417,16 @@ public final class RocksDatabase implements AutoCloseable {
               + ", which has no files of RocksDB; start the node with the machine that wrote it");
     }
     return replace(copied);
+  }
+
+  /** Verifies all files of a checkpoint, if {@link #isCheckpoint}. */
+  void verifyFiles(Path checkpoint) throws IOException {
+    Path copied = FileSnapshot.filesIn(checkpoint);
+    if (copied != null) {
+      try (Options reading = files.budget.options()) {
+        TableFiles.verifyAll(copied, reading);
+      }
+    }
   }
 
   /** Closes this database, replaces it by an empty one, and returns the new one. */

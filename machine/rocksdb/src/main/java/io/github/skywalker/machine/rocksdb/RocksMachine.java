@@ -28,6 +28,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -182,6 +183,16 @@ public abstract class RocksMachine<C, Q, R>
    * @param rows all rows in the order of their keys. Let its exceptions pass.
    */
   protected boolean areIntact(Iterator<Row> rows) {
+    return true;
+  }
+
+  /**
+   * Decodes a row of an imported state, before its group is created. Thread: the loop of imports.
+   *
+   * @return whether the row counts as content. Default: true, without decoding.
+   * @throws IOException if the machine cannot use the row. The import is then refused.
+   */
+  protected boolean verify(Row row) throws IOException {
     return true;
   }
 
@@ -515,7 +526,28 @@ public abstract class RocksMachine<C, Q, R>
               commits.lock.unlock();
             }
           }
+
+          @Override
+          public OptionalLong verify(Path directory) throws IOException {
+            database.verifyFiles(directory);
+            try (RocksSnapshot snapshot = afterCommit(database::snapshot)) {
+              return OptionalLong.of(verifyRows(snapshot));
+            } catch (UncheckedIOException failure) {
+              throw requireNonNull(failure.getCause());
+            }
+          }
         });
+  }
+
+  private long verifyRows(RocksSnapshot snapshot) throws IOException {
+    long count = 0;
+    for (Row row : snapshot.rowsOfMachine()) {
+      count += verify(row) ? 1 : 0;
+    }
+    if (checksRows && !areIntact(snapshot.rowsOfMachine().iterator())) {
+      throw new IOException("The rows of the state do not have their stored digest");
+    }
+    return count;
   }
 
   private Checkpoint.Snapshot captureState() {

@@ -1,13 +1,16 @@
 package io.github.skywalker.machine.rocksdb;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.Iterables;
 import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Snapshot;
 
@@ -17,6 +20,8 @@ import org.rocksdb.Snapshot;
  * Thread: any, one at a time.
  */
 public final class RocksSnapshot implements AutoCloseable {
+  private static final int PAGE_ROWS = 4096;
+
   private record Moment(RocksReader reader, Snapshot snapshot) {}
 
   final RocksDatabase database;
@@ -50,6 +55,23 @@ public final class RocksSnapshot implements AutoCloseable {
     } catch (IOException failure) {
       throw database.failIfDamaged(failure);
     }
+  }
+
+  /** Returns the rows of a {@link RocksMachine}, with the keys that it uses. */
+  Iterable<Row> rowsOfMachine() {
+    Iterable<List<Row>> pages =
+        () ->
+            Stream.iterate(
+                    page(Transaction.FIRST, Transaction.END, PAGE_ROWS),
+                    page -> !page.isEmpty(),
+                    page -> page(Keys.after(page.getLast().key()), Transaction.END, PAGE_ROWS))
+                .iterator();
+    return Iterables.transform(
+        Iterables.concat(pages),
+        row ->
+            new Row(
+                Arrays.copyOfRange(row.key(), Transaction.FIRST.length, row.key().length),
+                row.value()));
   }
 
   /** Like {@link #get}, but uses the cache like the reads of commands. */

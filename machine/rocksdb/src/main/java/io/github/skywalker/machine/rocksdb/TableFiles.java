@@ -6,6 +6,7 @@ import com.google.common.primitives.Ints;
 import io.github.skywalker.api.Checkpoint;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -15,6 +16,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -146,6 +149,44 @@ final class TableFiles {
       throw RocksFailure.translate(failure);
     }
     return checksums;
+  }
+
+  /**
+   * Verifies all bytes of the tables in an imported checkpoint, also those that no scan reads. A
+   * manifest whose end is missing would look like that of an older state.
+   */
+  static void verifyAll(Path checkpoint, Options options) throws IOException {
+    try (NativePath source = NativePath.of(checkpoint);
+        RocksDB copy = openReadOnly(checkpoint, source, options)) {
+      List<LiveFileMetaData> listed = copy.getLiveFilesMetaData();
+      for (LiveFileMetaData table : listed) {
+        Path file = checkpoint.resolve(table.fileName().substring(1));
+        if (table.fileChecksum().length != Integer.BYTES) {
+          try (SstFileReader reader = new SstFileReader(options)) {
+            reader.open(source + table.fileName());
+            reader.verifyChecksum();
+          }
+        } else if (Ints.fromByteArray(table.fileChecksum()) != crc32cOf(file)) {
+          throw new IOException(file.getFileName() + " is damaged: it has a wrong checksum");
+        }
+      }
+      long tables =
+          MoreFiles.listFiles(checkpoint).stream().filter(file -> isTable(file.toString())).count();
+      if (listed.size() != tables) {
+        throw new IOException(
+            "The MANIFEST of the state does not list all its tables, so it is damaged or"
+                + " incomplete");
+      }
+    } catch (RocksDBException failure) {
+      throw RocksFailure.translate(failure);
+    }
+  }
+
+  private static int crc32cOf(Path file) throws IOException {
+    try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(file), new CRC32C())) {
+      var _ = in.transferTo(OutputStream.nullOutputStream());
+      return (int) in.getChecksum().getValue();
+    }
   }
 
   private static RocksDB openReadOnly(Path directory, NativePath path, Options options)

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class Declarations {
   private final Class<?> machine;
   private final Set<String> names = new HashSet<>();
+  private final Map<String, Table<?, ?>> tables = new HashMap<>();
   private final Map<String, Timers<?>> timers = new HashMap<>();
   private final Map<Class<?>, Function<Object, Result>> commands = new HashMap<>();
   private final Map<Class<?>, Function<Object, Result>> queries = new HashMap<>();
@@ -44,14 +45,19 @@ final class Declarations {
     return machine.getName();
   }
 
-  void addTable(String name, Type key, Type value) {
+  void addTable(String name, Type key, Type value, Table<?, ?> added) {
+    addName(name, key, value);
+    tables.put(name, added);
+  }
+
+  private void addName(String name, Type key, Type value) {
     requireIncomplete();
     checkArgument(names.add(name), "%s declares the name \"%s\" twice", machineName(), name);
     service = service.withTable(name, key, value);
   }
 
   void addTimers(String name, Type key, Timers<?> added) {
-    addTable(name, key, Instant.class);
+    addName(name, key, Instant.class);
     timers.put(name, added);
   }
 
@@ -166,6 +172,14 @@ final class Declarations {
     if (onReply != null) {
       onReply.accept(reply);
     }
+  }
+
+  @Nullable Table<?, ?> findTable(String name) {
+    return tables.get(name);
+  }
+
+  @Nullable Timers<?> findTimers(String name) {
+    return timers.get(name);
   }
 
   Timers<?> timers(String name) {

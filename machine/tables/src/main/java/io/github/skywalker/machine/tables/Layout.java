@@ -3,6 +3,7 @@ package io.github.skywalker.machine.tables;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import com.google.common.primitives.Bytes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.regex.Pattern;
@@ -50,6 +51,17 @@ final class Layout {
         "The name \"%s\" must have 1 to 64 letters, digits, dots, hyphens or underscores",
         name);
     return ByteBuffer.allocate(name.length() + 2).put(kind).put(name.getBytes(US_ASCII)).array();
+  }
+
+  /** Returns whether a key has one of the forms of this layout. */
+  static boolean isKnown(byte[] key) {
+    if (key.length > 0 && isState(key)) {
+      int end = Bytes.indexOf(key, (byte) 0);
+      return end > 0 && NAME.matcher(new String(key, 1, end - 1, US_ASCII)).matches();
+    }
+    return (key.length > 1 + Long.BYTES && key[0] == DUE)
+        || Arrays.equals(key, NEXT_DUE)
+        || Arrays.equals(key, DIGEST);
   }
 
   /** Returns whether an entry is a row or a timer. */

@@ -4,6 +4,9 @@ import io.github.skywalker.api.Checkpoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -14,11 +17,20 @@ final class MemoryStore implements Store, Calls.Steps, Checkpoint {
   /** The value of a key before a change, and the change before that one. */
   private record Undo(byte[] key, byte @Nullable [] value, @Nullable Undo earlier) {}
 
+  /** The heap for an entry besides its bytes: two arrays, and their places in a half-full node. */
+  private static final int ENTRY_BYTES = 64;
+
+  private final StoredRows storedRows;
+
   private EntryTree tree = new EntryTree();
   private Digest digest = new Digest();
 
   /** The last change of the running call; null if there is none. */
   private @Nullable Undo undo;
+
+  MemoryStore(StoredRows storedRows) {
+    this.storedRows = storedRows;
+  }
 
   /** Runs a call, and undoes its changes if it throws. */
   <T> T atomically(Function<Store, T> call) {
@@ -99,5 +111,25 @@ final class MemoryStore implements Store, Calls.Steps, Checkpoint {
   public void restore(long instance, Path directory) throws IOException {
     tree = new EntryTree(); // The heap need not hold both states.
     digest = EntryFile.read(directory, entry -> tree.replace(entry.key(), entry.value()));
+  }
+
+  @Override
+  public long heapBytesOf(Path directory, long fileBytes) throws IOException {
+    LongAdder bytes = new LongAdder();
+    var _ =
+        EntryFile.read(
+            directory, entry -> bytes.add(ENTRY_BYTES + entry.key().length + entry.value().length));
+    return bytes.sum();
+  }
+
+  @Override
+  public OptionalLong verify(Path directory) throws IOException {
+    long rows = 0;
+    for (Optional<byte[]> next = Optional.of(new byte[0]); next.isPresent(); ) {
+      StoredRows.Step step = storedRows.check(this, next.get());
+      rows += step.rows();
+      next = step.next();
+    }
+    return OptionalLong.of(rows);
   }
 }

@@ -175,6 +175,11 @@ public final class RocksTableMachine extends RocksMachine<Command<?>, Query<?>, 
     return Optional.of(Digest.of(state.get(Layout.DIGEST)).toBytes());
   }
 
+  @Override
+  protected boolean verify(Row row) throws IOException {
+    return machine.storedRows.check(new Entry(row.key(), row.value()));
+  }
+
   /** Also compares the order of the timers with the timers, since no digest contains it. */
   @Override
   protected boolean areIntact(Iterator<Row> rows) {

@@ -59,15 +59,18 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Result> {
   private final Declarations declared;
-  private final MemoryStore memory = new MemoryStore();
+  private final MemoryStore memory;
 
   final Calls calls;
+  final StoredRows storedRows;
 
   /** Creates an empty machine for the commands and queries of a service. */
   protected TableMachine(Service service) {
     super(service.codecs());
     this.declared = new Declarations(getClass(), service);
     this.calls = new Calls(declared);
+    this.storedRows = new StoredRows(declared);
+    this.memory = new MemoryStore(storedRows);
   }
 
   /* Declarations. */
@@ -89,7 +92,7 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
 
   private <K, V> Table<K, V> table(String name, Class<K> key, RecordCodec<V> values) {
     Table<K, V> table = new Table<>(calls, name, key, values);
-    declared.addTable(name, key, values.type());
+    declared.addTable(name, key, values.type(), table);
     return table;
   }
 

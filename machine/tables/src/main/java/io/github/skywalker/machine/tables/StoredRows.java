@@ -1,0 +1,101 @@
+package io.github.skywalker.machine.tables;
+
+import static com.google.common.base.Preconditions.checkState;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decodes the stored keys, rows and timers with the types that a machine declares. Thread: apply
+ * loop.
+ */
+record StoredRows(Declarations declared) {
+  private static final int PAGE_ENTRIES = 256;
+
+  /** A step ends after so many bytes. */
+  private static final int STEP_BYTES = 1 << 20;
+
+  private static final byte[] END = {(byte) 0xFF};
+
+  /**
+   * The result of {@link #check(Store, byte[])}.
+   *
+   * @param rows the number of rows and timers that the step has decoded
+   * @param next the position of the next step; empty after the last one
+   */
+  record Step(int rows, Optional<byte[]> next) {}
+
+  /**
+   * Checks the next entries of a store.
+   *
+   * @param position empty for the first step
+   * @throws UnfitException at the first entry that the machine cannot use
+   */
+  Step check(Store store, byte[] position) throws UnfitException {
+    List<Entry> page = store.page(position, END, false, PAGE_ENTRIES).entries();
+    int rows = 0;
+    long bytes = 0;
+    byte[] last = null;
+    for (int i = 0; i < page.size() && bytes < STEP_BYTES; i++) {
+      Entry entry = page.get(i);
+      rows += check(entry) ? 1 : 0;
+      bytes += entry.key().length + entry.value().length;
+      last = entry.key();
+    }
+    return new Step(rows, Optional.ofNullable(last).map(Layout::after));
+  }
+
+  /** Checks one entry, and returns whether it is a row or a timer. */
+  boolean check(Entry entry) throws UnfitException {
+    byte[] key = entry.key();
+    if (!Layout.isKnown(key)) {
+      throw new UnfitException(
+          "The state has an entry that is no row of a table. Write it with a TableStateBuilder");
+    } else if (!Layout.isState(key)) {
+      return false;
+    }
+    String name = Layout.nameOf(key);
+    Table<?, ?> table = Layout.isTimer(key) ? null : declared.findTable(name);
+    Timers<?> timers = Layout.isTimer(key) ? declared.findTimers(name) : null;
+    try {
+      if (table != null) {
+        requireFindable(table.keys, key);
+        var _ = table.decode(entry.value());
+      } else if (timers != null) {
+        requireFindable(timers.keys, key);
+        checkState(entry.value().length == Long.BYTES, "A timer of \"%s\" has no time", name);
+      } else {
+        throw new UnfitException(
+            String.format(
+                "The state has %s \"%s\", which %s does not declare. Declare that name, with its"
+                    + " stored types",
+                Layout.isTimer(key) ? "the timers" : "rows of the table",
+                name,
+                declared.machineName()));
+      }
+    } catch (RuntimeException unfit) { // Also from a constructor or an accessor.
+      throw new UnfitException(String.valueOf(unfit.getMessage()));
+    }
+    return true;
+  }
+
+  /** A lookup encodes its key, so it would miss an entry whose key has other bytes now. */
+  private static <K> void requireFindable(KeyCodec<K> keys, byte[] stored) {
+    checkState(
+        Arrays.equals(keys.encode(keys.decode(stored)), stored),
+        "A stored key of \"%s\" changes when it is read, so no lookup finds it. Its type must have"
+            + " the stored fields, and its constructor and accessors must keep them",
+        Layout.nameOf(stored));
+  }
+
+  /** The machine cannot use an entry. The message names the table, the cause and the remedy. */
+  static final class UnfitException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    UnfitException(String message) {
+      super(message);
+    }
+  }
+}
