@@ -74,6 +74,14 @@ class DatabaseMoveTest {
             IOException.class,
             () -> GroupImport.of(nodes.get(0), database).createGroup("north", "bank", 3));
         int group = GroupImport.of(nodes.get(0), export).createGroup("north", "bank", 3);
+        LocalReplica.of(nodes.get(0), group).readBarrier(ReadConsistency.LINEARIZABLE).get();
+        OldDatabase.NewService bank =
+            key -> {
+              byte[] question = Bank.CODECS.query(new String(key, UTF_8));
+              byte[] answer = nodes.get(0).query(group, question, ReadConsistency.LOCAL).join();
+              return Longs.toByteArray(Bank.CODECS.result(answer).getValue());
+            };
+        assertEquals(ACCOUNTS - 1, OldDatabase.compare(database, bank));
 
         byte[] transfer = Bank.CODECS.command(new Transfer("account-100", "account-7", 30));
         assertEquals(
