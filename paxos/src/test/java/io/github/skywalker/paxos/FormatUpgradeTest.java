@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.LocalReplica;
@@ -13,6 +14,7 @@ import io.github.skywalker.api.LogFormat;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
@@ -24,7 +26,9 @@ import io.github.skywalker.util.Releases;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -171,6 +175,42 @@ final class FormatUpgradeTest {
 
       await(() -> formats.size() == 2);
       assertEquals(List.of(8, 9), formats);
+    }
+  }
+
+  @Test
+  void theCodecsInAWakeUpSeeItsFormat() throws Exception {
+    List<Integer> formats = new CopyOnWriteArrayList<>();
+    StateMachine timed =
+        new StateMachine() {
+          @Override
+          public Object execute(Execution execution) {
+            return true;
+          }
+
+          @Override
+          public boolean usesTime() {
+            return true;
+          }
+
+          @Override
+          public Optional<Instant> wakeUpTime() {
+            return formats.isEmpty() ? Optional.of(Instant.EPOCH) : Optional.empty();
+          }
+
+          @Override
+          public void wakeUp(Instant time) {
+            formats.add(LogFormat.present());
+          }
+        };
+    try (TestCluster cluster = new TestCluster(directory, 1, 1)) {
+      createOldDirectory(cluster, 1);
+      cluster.nodeOptions = node -> node.group(cluster.group(1, 1, timed));
+      cluster.start(1).ready().join();
+      assertEquals(Status.OK, cluster.node(1).propose(1, new byte[1]).join().status());
+
+      await(() -> !formats.isEmpty());
+      assertEquals(List.of(8), formats);
     }
   }
 

@@ -26,9 +26,10 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>The files are needed only on this computer, and are only read. Each member that runs gets a
- * copy, and loads it into a machine for a trial. If a trial fails, nothing is created. A call
- * returns when a majority of the members has the state on disk, as the checkpoint of instance 1.
- * The group begins in the {@linkplain io.github.skywalker.api.StateMachine#version version} of
+ * copy, and loads and {@linkplain io.github.skywalker.api.Checkpoint#verify verifies} it in a
+ * trial. If a trial fails, or the states would overfill the heap of a member, nothing is created. A
+ * call returns when a majority of the members has the state on disk, as the checkpoint of instance
+ * 1. The group begins in the {@linkplain io.github.skywalker.api.StateMachine#version version} of
  * these machines. For a group with several machines, the directory has a subdirectory {@code
  * machine-ID} for each.
  *
@@ -43,6 +44,7 @@ public final class GroupImport {
   private final ImportChannel channel;
   private final Path directory;
   private Consumer<ImportProgress> receiver = progress -> {};
+  private boolean allowsEmpty;
 
   private GroupImport(ImportChannel channel, Path directory) {
     this.channel = channel;
@@ -62,6 +64,16 @@ public final class GroupImport {
   /** Sets the receiver of the progress. It is called often, on the calling thread. */
   public GroupImport onProgress(Consumer<ImportProgress> progress) {
     this.receiver = Objects.requireNonNull(progress, "progress");
+    return this;
+  }
+
+  /**
+   * Sets whether groups are created although their machines find nothing in the directory, which
+   * usually means that it is the wrong one. Some of the shards, or some of the machines of a group,
+   * may always be empty. Default: false.
+   */
+  public GroupImport allowEmpty(boolean allow) {
+    this.allowsEmpty = allow;
     return this;
   }
 
@@ -124,7 +136,7 @@ public final class GroupImport {
   private int create(ImportStep whole, List<ImportedState> states) throws IOException {
     long bytes = 0;
     for (ImportedState state : states) {
-      bytes += state.measure();
+      bytes += state.measure(allowsEmpty);
     }
     Meter reading = new Meter(Stage.READING, bytes);
     for (ImportedState state : states) {
@@ -135,6 +147,7 @@ public final class GroupImport {
     int id = whole.getGroup();
     try {
       copy(states, plan, bytes);
+      requireContent(states);
       starting.add(0);
       if (whole.getName().isEmpty()) {
         states.get(0).agree();
@@ -177,6 +190,16 @@ public final class GroupImport {
       loading.add(0);
       state.load();
       loading.add(state.bytes());
+    }
+  }
+
+  private void requireContent(List<ImportedState> states) throws IOException {
+    if (!allowsEmpty && states.stream().allMatch(ImportedState::isEmpty)) {
+      throw new IOException(
+          "The machine finds nothing in "
+              + directory
+              + ". Name the directory that has its state. To begin empty, set allowEmpty, or"
+              + " --allow-empty");
     }
   }
 

@@ -62,12 +62,12 @@ final class ImportedState {
   }
 
   /** Lists the files, and returns their size. */
-  long measure() throws IOException {
+  long measure(boolean allowsEmpty) throws IOException {
     if (!Files.isDirectory(directory)) {
       throw new IOException(directory + " is no directory. Name the one that has the state");
     }
     List<Item> files = StateFiles.list(source, directory);
-    if (files.isEmpty()) {
+    if (files.isEmpty() && !allowsEmpty) {
       throw new IOException(directory + " has no files. Name the directory that has the state");
     }
     bytes = StateFiles.bytesOf(files);
@@ -159,6 +159,12 @@ final class ImportedState {
     List<Integer> dropped =
         members.stream().filter(node -> !membersThat(answer -> true).contains(node)).toList();
     send(dropped, step(Kind.DISCARD)); // A part of the files may fill their disks.
+  }
+
+  /** Returns whether the group has not begun, and a member has found nothing in the files. */
+  boolean isEmpty() {
+    return membersThat(ImportAnswer::getHasBegun).isEmpty()
+        && !membersThat(ImportAnswer::getIsEmpty).isEmpty();
   }
 
   /** Deletes the copies on the members. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.LogFormat;
 import io.github.skywalker.api.records.Command;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -54,9 +56,11 @@ final class ChangedValuesTest {
 
   record Store(Place place) implements Command<Optional<Masked>> {}
 
+  record StoreLater() implements Command<@Nullable Void> {}
+
   record Count() implements Command<Long> {}
 
-  private static final Service SERVICE = Service.of(Store.class, Count.class);
+  private static final Service SERVICE = Service.of(Store.class, StoreLater.class, Count.class);
 
   private static final class Holder extends TableMachine {
     final Table<Lower, Long> counts = table("counts", Lower.class, Long.class);
@@ -65,10 +69,13 @@ final class ChangedValuesTest {
     final Table<Long, Masked> rows = table("rows", Long.class, Masked.class);
     final Timers<Prefixed> timers = timers("timers", Prefixed.class, _ -> {});
 
+    final Timers<Long> storing = timers("storing", Long.class, _ -> store(new Store(Place.EVENT)));
+
     Holder() {
       super(SERVICE);
       onCommand(Count.class, _ -> counts.get(new Lower("n")).orElse(0L));
       onCommand(Store.class, this::store);
+      onVoidCommand(StoreLater.class, _ -> storing.set(1L, Duration.ZERO));
     }
 
     private Optional<Masked> store(Store store) {
@@ -95,7 +102,7 @@ final class ChangedValuesTest {
 
   private final Holder machine = new Holder();
 
-  private <R> R call(Command<R> command) throws Exception {
+  private <R extends @Nullable Object> R call(Command<R> command) throws Exception {
     ByteBuffer bytes = ByteBuffer.wrap(SERVICE.codecs().command(command));
     return SERVICE.resultOf(command, machine.execute(Execution.of(1, 1, 1, bytes, Instant.EPOCH)));
   }
@@ -106,6 +113,15 @@ final class ChangedValuesTest {
     String reason = assertThrows(RefusedException.class, () -> call(new Store(place))).toString();
 
     assertTrue(reason.contains("would not come back as it is stored"), reason);
+    assertEquals(0, call(new Count()));
+  }
+
+  @Test
+  void aTimerIsRefusedLikeACommand() throws Exception {
+    var _ = call(new StoreLater());
+    var _ = machine.wakeUpStep(Instant.EPOCH.plusSeconds(1), Effects.NONE, 9);
+
+    assertEquals(1, machine.firedTimers().getFirst().refused());
     assertEquals(0, call(new Count()));
   }
 

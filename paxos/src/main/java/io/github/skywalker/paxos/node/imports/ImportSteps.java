@@ -52,6 +52,9 @@ public final class ImportSteps {
   /** After this time without a step, the files of callers that have gone are deleted. */
   private static final Duration KEPT_TIME = Duration.ofDays(1);
 
+  /** After this time without a step, the heap is freed of their states. */
+  private static final Duration HELD_TIME = Duration.ofMinutes(10);
+
   private static final int MAX_PIECE_BYTES = 1 << 20;
 
   /** The queue to a peer holds twice the pieces that a caller sends at a time. */
@@ -63,7 +66,9 @@ public final class ImportSteps {
   private final @Nullable CatalogImports catalog;
   private final Supplier<RunLoop> loop;
   private final BackgroundSync sync;
-  private final AtomicBoolean hasTimer = new AtomicBoolean();
+  private final AtomicBoolean hasFileTimer = new AtomicBoolean();
+  private final AtomicBoolean hasHeapTimer = new AtomicBoolean();
+  private final ImportHeap heap = ImportHeap.ofProcess();
   private final PieceWriter pieces = new PieceWriter();
   private volatile long usedAt;
 
@@ -209,6 +214,7 @@ public final class ImportSteps {
     ImportAnswer.Builder answer = ImportAnswer.newBuilder();
     if (step.getKind() == ImportStep.Kind.DISCARD) {
       pieces.reset();
+      heap.release(keyOf(step));
       state.delete();
       return completedFuture(answer);
     }
@@ -218,6 +224,7 @@ public final class ImportSteps {
         isStatic ? staticGroup(step.getGroup()) : row == null ? null : groups.get(row.getId());
     boolean awaits = group != null && group.view().awaitsState(); // First: it may end at any time.
     if (group != null && group.view().chosenUpTo() > 0) {
+      heap.release(keyOf(step));
       return afterSync(() -> {
         directory().deleteStatesFor(step);
         return completedFuture(withNotes(step, answer.setHasBegun(true)));
@@ -249,9 +256,10 @@ public final class ImportSteps {
             }
           }
         }
-        case LOAD -> answer.setLoaded(load(step, state, isStatic ? group : null));
+        case LOAD -> load(step, state, isStatic ? group : null, answer);
         case PLEDGE -> directory().write(Note.PLEDGE, step.getGroup(), step.getState());
         case INSTALL -> {
+          heap.dropMachines(keyOf(step));
           if (isStatic) {
             directory().write(Note.CHOSEN, step.getGroup(), step.getState());
           }
@@ -263,6 +271,7 @@ public final class ImportSteps {
         default -> throw new IOException("it does not know the step. Upgrade the node");
       }
     } catch (UnfitException unfit) {
+      heap.release(keyOf(step));
       requireRunning(); // Machines fail when the program closes their resources.
       state.delete();
       return completedFuture(answer.setRefusal(Request.reason(unfit)).setIsFinal(true));
@@ -290,12 +299,20 @@ public final class ImportSteps {
     }
   }
 
-  /** Returns the state with the versions of the machines that have loaded it. */
-  private FirstState load(ImportStep step, StagedState state, @Nullable Group staticGroup)
+  private static String keyOf(ImportStep step) {
+    return step.getGroup() + "/" + step.getName();
+  }
+
+  /** Answers with the versions of the machines that have loaded the state. */
+  private void load(
+      ImportStep step, StagedState state, @Nullable Group staticGroup, ImportAnswer.Builder answer)
       throws IOException {
+    heap.begin(keyOf(step));
     StateTrial trial =
         new StateTrial(
             resources,
+            heap,
+            keyOf(step),
             groups.all(),
             state,
             pieces.verify(state, step.getState().getFingerprint(), bytes -> requireRunning()));
@@ -309,7 +326,9 @@ public final class ImportSteps {
       trial.run(type);
     }
     state.markLoaded(trial.loaded());
-    return step.getState().toBuilder().clearVersions().putAllVersions(trial.versions()).build();
+    answer
+        .setIsEmpty(trial.isEmpty())
+        .setLoaded(step.getState().toBuilder().clearVersions().putAllVersions(trial.versions()));
   }
 
   /** Gives a replica the state as if it had received it from another one. Rule G30. */
@@ -351,28 +370,48 @@ public final class ImportSteps {
 
   private void noteUse() {
     usedAt = resources.clock().nanos();
-    if (hasDisk() && hasTimer.compareAndSet(false, true)) {
-      expireLater();
+    if (hasDisk() && hasFileTimer.compareAndSet(false, true)) {
+      whenUnusedFor(KEPT_TIME, this::expireFiles);
+    }
+    if (hasHeapTimer.compareAndSet(false, true)) {
+      whenUnusedFor(HELD_TIME, this::expireMachines);
     }
   }
 
-  private void expireLater() {
+  private void whenUnusedFor(Duration time, Runnable action) {
     long used = usedAt;
     resources
         .loops()
         .slowTasks()
         .at(
-            used + KEPT_TIME.toNanos(),
+            used + time.toNanos(),
             () -> {
-              if (used != usedAt) {
-                expireLater();
-                return;
+              if (used == usedAt) {
+                action.run();
+              } else {
+                whenUnusedFor(time, action);
               }
-              hasTimer.set(false);
-              var _ =
-                  inTurn(() -> completedFuture(directory().deleteStates()))
-                      .whenComplete(ImportSteps::expired);
             });
+  }
+
+  private void expireMachines() {
+    hasHeapTimer.set(false);
+    var _ =
+        inTurn(() -> {
+          heap.dropAllMachines();
+          return completedFuture(true);
+        });
+  }
+
+  private void expireFiles() {
+    hasFileTimer.set(false);
+    var _ =
+        inTurn(
+                () -> {
+                  heap.releaseAll();
+                  return completedFuture(directory().deleteStates());
+                })
+            .whenComplete(ImportSteps::expired);
   }
 
   private static void expired(@Nullable Integer states, @Nullable Throwable failure) {

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.node.imports;
 
 import static io.github.skywalker.util.PrintableCopy.printable;
 
+import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupType;
@@ -26,6 +27,8 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,15 +50,27 @@ final class StateTrial {
   }
 
   private final NodeResources resources;
+  private final ImportHeap heap;
+  private final String key;
   private final Collection<Group> open;
   private final Disk disk;
   private final StagedState state;
   private final List<Item> files;
   private final Map<Integer, Integer> versions = new TreeMap<>();
   private final LoadedFiles.Builder loaded = LoadedFiles.newBuilder();
+  private boolean isEmpty = true;
 
-  StateTrial(NodeResources resources, Collection<Group> open, StagedState state, List<Item> files) {
+  /** Creates the trial of a state for a group, which has the given key in the heap. */
+  StateTrial(
+      NodeResources resources,
+      ImportHeap heap,
+      String key,
+      Collection<Group> open,
+      StagedState state,
+      List<Item> files) {
     this.resources = resources;
+    this.heap = heap;
+    this.key = key;
     this.open = open;
     this.disk = state.disk();
     this.state = state;
@@ -65,6 +80,11 @@ final class StateTrial {
   /** The versions of the machines that have loaded the state. */
   Map<Integer, Integer> versions() {
     return versions;
+  }
+
+  /** Whether each machine is known to have found nothing in the files. */
+  boolean isEmpty() {
+    return isEmpty;
   }
 
   LoadedFiles loaded() {
@@ -143,6 +163,7 @@ final class StateTrial {
     } finally {
       close(group.machines());
       guarded(() -> type.removed(NO_GROUP));
+      deleteScratch();
     }
     requireUnchanged();
   }
@@ -177,21 +198,18 @@ final class StateTrial {
         throw new UnfitException(
             nameOf(machine) + " may serve other groups. The trial needs a new object");
       }
-      heapBytes += machine.storesOwnState() ? 0 : bytesOf(machine, machines.size());
+      heapBytes += heapBytesOf(machine, machines.size());
     }
-    long reserved = heapBytes == 0 ? 0 : resources.trials().reserve(heapBytes);
-    if (reserved < 0) {
-      throw new UnfitException(
-          "the heap has no room for a state of "
-              + heapBytes
-              + " bytes. Enlarge the heap, or keep the state on disk");
+    boolean usesHeap = machines.stream().anyMatch(machine -> !machine.storesOwnState());
+    if (usesHeap) {
+      requireHeap(heapBytes);
+      heap.hold(key, heapBytes, machines);
     }
-    try {
-      for (StateMachine machine : machines) {
-        load(machine, state.directoryOf(machine.machineId(), machines.size()));
-      }
-    } finally {
-      resources.trials().release(reserved);
+    for (StateMachine machine : machines) {
+      load(machine, machines.size());
+    }
+    if (usesHeap) {
+      requireHeap(0);
     }
     for (Item file : files) { // A machine may link only the files that it never changes.
       Path path = state.files().resolve(file.name());
@@ -201,12 +219,40 @@ final class StateTrial {
     }
   }
 
-  private void load(StateMachine machine, Path directory) throws IOException {
-    Checkpoint checkpoint =
-        machine
-            .checkpoint()
-            .orElseThrow(() -> new UnfitException(nameOf(machine) + " has no checkpoint()"));
+  private long heapBytesOf(StateMachine machine, int machines) throws IOException {
+    return machine.storesOwnState()
+        ? 0
+        : checkpointOf(machine)
+            .heapBytesOf(
+                state.directoryOf(machine.machineId(), machines), bytesOf(machine, machines));
+  }
+
+  private void requireHeap(long bytes) throws UnfitException {
+    if (!heap.hasRoomFor(bytes)) {
+      throw new UnfitException(
+          "the heap has no room for this state beside the other groups and shards of the node. They"
+              + " would fill more than "
+              + (heap.limitBytes() >> 20)
+              + " MiB, which is two thirds of it. Enlarge the heap, add nodes, or keep the state on"
+              + " disk");
+    }
+  }
+
+  private static Checkpoint checkpointOf(StateMachine machine) throws UnfitException {
+    return machine
+        .checkpoint()
+        .orElseThrow(() -> new UnfitException(nameOf(machine) + " has no checkpoint()"));
+  }
+
+  private void load(StateMachine machine, int machines) throws IOException {
+    Checkpoint checkpoint = checkpointOf(machine);
+    Path directory = state.directoryOf(machine.machineId(), machines);
     machine.onGroupVersion(machine.version());
+    Optional<ByteString> newDigest = StatePrint.ofNewMachine(() -> StatePrint.ofDigest(machine));
+    Optional<ByteString> newCheckpoint =
+        newDigest.isPresent() || machine.storesOwnState()
+            ? Optional.empty()
+            : StatePrint.ofNewMachine(() -> StatePrint.ofCheckpoint(checkpoint, state));
     checkpoint.restore(1, directory);
     if (machine.executedUpTo() > 1) {
       throw new UnfitException(
@@ -216,7 +262,25 @@ final class StateTrial {
                   + " index in the files with the argument instance",
               nameOf(machine), machine.executedUpTo()));
     }
+    OptionalLong items = checkpoint.verify(directory);
+    if (items.isPresent()) {
+      isEmpty &= items.getAsLong() == 0;
+    } else if (newDigest.isPresent()) {
+      isEmpty &= newDigest.equals(StatePrint.ofDigest(machine));
+    } else {
+      isEmpty =
+          isEmpty
+              && newCheckpoint.isPresent()
+              && hasRoomForCheckpoint(bytesOf(machine, machines))
+              && newCheckpoint.equals(StatePrint.ofCheckpoint(checkpoint, state));
+    }
     versions.put(machine.machineId(), machine.version());
+  }
+
+  /** A capture may copy the state. */
+  private boolean hasRoomForCheckpoint(long bytes) throws IOException {
+    return disk.usableBytes(state.directory()) - resources.options().diskReserveBytes() >= bytes
+        && heap.hasRoomFor(bytes);
   }
 
   @SuppressWarnings("ReferenceEquality") // A machine may compare its state in equals.

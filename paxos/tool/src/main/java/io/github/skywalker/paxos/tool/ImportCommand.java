@@ -71,6 +71,11 @@ final class ImportCommand implements Callable<Integer> {
       description = "a static group that waits for its state, in place of NAME, TYPE and REPLICAS")
   private @Nullable Integer staticGroup;
 
+  @Option(
+      names = "--allow-empty",
+      description = "also if the machine finds nothing in the directory")
+  private boolean allowsEmpty;
+
   private ImportProgress.@Nullable Stage shown;
   private long shownAt;
 
@@ -107,6 +112,7 @@ final class ImportCommand implements Callable<Integer> {
     return GroupImport.through(
             step -> Waiting.during("This step", out, () -> run(client, step)),
             Directories.resolve(source))
+        .allowEmpty(allowsEmpty)
         .onProgress(progress -> show(progress, out));
   }
 

@@ -74,6 +74,9 @@ class ImportCommandTest {
       expect(1, create.replaceAll(" --admin-token-file \\S+", "") + single, "--admin-token-file");
       expect(2, command(server) + " one --from " + single, "NAME, TYPE and REPLICAS");
       expect(1, create + directory.resolve("many"), "cannot be loaded");
+      String empty = command(server) + " none " + TYPE + " 3 --from " + state("empty", "");
+      expect(1, empty, "--allow-empty");
+      expect(0, empty + " --allow-empty", "has the state");
       expect(0, create + single, "copying: ");
       expect(0, create + single, "has the state");
       expect(1, create + state("other", "x"), "was not created from this state");
