@@ -48,14 +48,18 @@ public record RequestId(long millis, long random) implements Comparable<RequestI
    * Returns the id of a call that its caller has numbered. All processes compute the same id from
    * the same arguments.
    *
-   * <p>A group does not execute the call again for 10 minutes after its execution, by the time of
-   * the group. A repetition gets the first result while the call is among the group's last 100,000
-   * requests with an id, and {@link Status#TIMEOUT} after that.
+   * <p>A group never executes the call again. A repetition gets the first result for 10 minutes,
+   * while the call is among the group's last 100,000 requests with an id, and {@link
+   * Status#TIMEOUT} after that.
    *
    * <p>The numbers of a caller must increase; calls may have gaps, and overtake each other. When a
    * group has forgotten a call, it answers all calls of that caller up to its number with {@code
-   * TIMEOUT}, unless it still has their results. It forgets a caller 10 minutes after its last
-   * executed call. While it knows 100,000 callers, further ones get {@link Status#OVERLOADED}.
+   * TIMEOUT}, unless it still has their results. While it has had 100,000 callers in 10 minutes,
+   * further ones get {@link Status#OVERLOADED}.
+   *
+   * <p>After a million callers, a group keeps one highest number for the oldest of them together,
+   * and an unknown caller must exceed it. If a group can get so many, let each caller begin its
+   * count at the time in microseconds.
    *
    * @param caller identifies the process that counts the calls. It must change when the count
    *     begins again. The id contains 61 bits of its SHA-256.

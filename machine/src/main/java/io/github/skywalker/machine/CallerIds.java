@@ -10,12 +10,15 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The executed calls whose request ids have a caller and a number in place of a time. Each call
  * gets an id with the time of its execution, under which the {@link RequestTable} stores its
- * result. Of the forgotten calls of a caller, only the highest number remains. Rule E20.
+ * result. Of the forgotten calls of a caller, only the highest number remains. It moves to the
+ * {@link IdleCallers} after a retention period without a call. Rule E20.
  *
  * <p>All tables are {@link RequestRows}, so they share the bound of the node for request ids.
  *
@@ -75,6 +78,10 @@ final class CallerIds {
    */
   private final RequestRows callersByUse;
 
+  final IdleCallers idle;
+
+  private final BooleanSupplier isFormat9;
+
   /** Advances with the time of the group, and does not go back with a reset. In milliseconds. */
   private long clock = 1;
 
@@ -83,7 +90,9 @@ final class CallerIds {
 
   private long lastTurn;
 
-  CallerIds(RequestPages pages) {
+  CallerIds(RequestPages pages, BooleanSupplier isFormat9) {
+    this.isFormat9 = isFormat9;
+    this.idle = new IdleCallers(pages);
     this.calls = new RequestRows(pages);
     this.callsById = new RequestRows(pages);
     this.callers = new RequestRows(pages);
@@ -99,7 +108,7 @@ final class CallerIds {
     return row == null ? null : KnownCaller.of(row);
   }
 
-  /** Forgets the calls and callers whose retention period has ended at a time of the group. */
+  /** Forgets the calls whose retention period has ended at a time of the group. */
   void advanceTo(long time) {
     if (time == lastTime) {
       return;
@@ -114,6 +123,9 @@ final class CallerIds {
       KnownCaller due = requireNonNull(caller(callersByUse.removeFirst().request().random()));
       if (due.usedAt() < oldest) {
         var _ = callers.remove(keyOf(due.hash()));
+        if (isFormat9.getAsBoolean()) {
+          idle.add(due.hash(), due.forgottenUpTo()); // All its calls are forgotten.
+        }
       } else {
         schedule(due);
       }
@@ -144,10 +156,19 @@ final class CallerIds {
     return new RequestId(Math.max(1, time), Long.MIN_VALUE + turn);
   }
 
+  /** Whether a row of the {@link RequestTable} has the result of a call. */
+  boolean isStoredId(RequestId id) {
+    return id.random() <= Long.MIN_VALUE + lastTurn && id.random() != Long.MIN_VALUE;
+  }
+
   /** Returns why an unknown call is not executed; null if it must be executed. */
   @Nullable FirstResult refusalOf(RequestId call) {
     KnownCaller caller = caller(call.millis());
     if (caller == null) {
+      OptionalLong highest = idle.highestOf(call.millis());
+      if (highest.isPresent() && call.random() <= highest.getAsLong()) {
+        return FirstResult.Refusal.TOO_OLD;
+      }
       return callers.size() < MAX_CALLERS ? null : FirstResult.Refusal.TOO_MANY_CALLERS;
     }
     return caller.hasForgotten() && call.random() <= caller.forgottenUpTo()
@@ -160,7 +181,8 @@ final class CallerIds {
     advanceTo(time);
     KnownCaller known = caller(call.millis());
     if (known == null) {
-      add(new KnownCaller(call.millis(), clock, false, 0));
+      OptionalLong highest = idle.remove(call.millis());
+      add(new KnownCaller(call.millis(), clock, highest.isPresent(), highest.orElse(0)));
     } else {
       callers.put(
           new KnownCaller(known.hash(), clock, known.hasForgotten(), known.forgottenUpTo()).row());
@@ -190,6 +212,7 @@ final class CallerIds {
   /** Forgets all calls and callers, and frees their pages. */
   void clear() {
     List.of(calls, callsById, callers, callersByUse).forEach(RequestRows::clear);
+    idle.clear();
     clock = 1;
     lastTime = 0;
     lastTurn = 0;

@@ -40,6 +40,9 @@ public final class CommandPipeline {
   /** The era of the last value or checkpoint; see {@link Timestamp}. */
   private int era;
 
+  /** The {@link Marks#isFormat9 mark} of the present value. */
+  private boolean isFormat9;
+
   /**
    * Asks each machine for the last instance that it has executed.
    *
@@ -90,9 +93,13 @@ public final class CommandPipeline {
   /** Returns the table of the request ids, which the first call creates. */
   RequestTable requests() {
     if (requests == null) {
-      requests = new RequestTable(results);
+      requests = newRequestTable();
     }
     return requests;
+  }
+
+  private RequestTable newRequestTable() {
+    return new RequestTable(results, () -> isFormat9);
   }
 
   /**
@@ -150,6 +157,7 @@ public final class CommandPipeline {
       ValueOutputs large)
       throws ExecutionFailedException {
     long time = Timestamp.millis(timestamp);
+    isFormat9 = value.marks().isFormat9();
     if (Timestamp.era(timestamp) != era) {
       era = Timestamp.era(timestamp);
       if (requests != null) {
@@ -285,7 +293,7 @@ public final class CommandPipeline {
   Capture capture(long instance) throws IOException {
     try {
       byte[] open = sessions.encode();
-      RequestTable table = requests != null ? requests : new RequestTable(results);
+      RequestTable table = requests != null ? requests : newRequestTable();
       return Capture.of(
           instance,
           machines.all(),

@@ -9,6 +9,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +56,11 @@ final class RequestTable {
   /** Like {@link #FORMAT_WITH_COMMANDS}, with the {@link CallerIds}. */
   private static final byte FORMAT_WITH_CALLERS = 4;
 
+  /** Like {@link #FORMAT_WITH_CALLERS}, with the {@link IdleCallers} and {@link ForgottenTimes}. */
+  private static final byte FORMAT_WITH_FORGOTTEN = 5;
+
   private final RequestOutputs outputs;
+  private final BooleanSupplier isFormat9;
 
   private final RequestRows rows;
 
@@ -66,6 +71,9 @@ final class RequestTable {
 
   /** The time of the newest request that was forgotten, in milliseconds since 1970. */
   private long forgottenUpTo;
+
+  /** Outlasts a reset of the time, which can lower {@link #forgottenUpTo}. */
+  private final ForgottenTimes forgotten = new ForgottenTimes();
 
   /**
    * The first instance of each request whose time was in the future after a reset of the group's
@@ -82,11 +90,17 @@ final class RequestTable {
   /** The outputs up to this request were dropped, because they used too much memory. */
   private @Nullable RequestId droppedUpTo;
 
-  RequestTable(StoredResults store) {
+  /**
+   * Creates an empty table.
+   *
+   * @param isFormat9 tells the {@link Marks#isFormat9 mark} of the value that is being executed
+   */
+  RequestTable(StoredResults store, BooleanSupplier isFormat9) {
+    this.isFormat9 = isFormat9;
     this.outputs = store.requestOutputs;
     this.rows = new RequestRows(store.requestPages);
     this.ahead = new RequestRows(store.requestPages);
-    this.callers = new CallerIds(store.requestPages);
+    this.callers = new CallerIds(store.requestPages, isFormat9);
     this.kept = new KeptOutputs(store);
   }
 
@@ -118,7 +132,9 @@ final class RequestTable {
     if (first != null) {
       return first;
     }
-    if (request.millis() <= forgottenUpTo || request.millis() < time - RETENTION_MILLIS) {
+    if (request.millis() <= forgottenUpTo
+        || request.millis() < time - RETENTION_MILLIS
+        || forgotten.contains(request.millis())) {
       return FirstResult.Refusal.TOO_OLD;
     }
     boolean isAhead = time != 0 && request.millis() > time + MAX_AHEAD_MILLIS;
@@ -176,9 +192,9 @@ final class RequestTable {
     }
     droppedUpTo = null;
     while (ahead.size() > MAX_REQUESTS) {
-      forgottenAheadUpTo = Math.max(forgottenAheadUpTo, ahead.removeLast().request().millis());
+      forgottenAheadUpTo = Math.max(forgottenAheadUpTo, forget(ahead.removeLast()));
     }
-    // New requests cannot be told from forgotten ones. They wait for one retention period at most.
+    // New requests cannot be told from forgotten ones, so only the forgotten times stay closed.
     if (forgottenUpTo > time + RETENTION_MILLIS) {
       forgottenAheadUpTo = Math.max(forgottenAheadUpTo, forgottenUpTo);
       forgottenUpTo = latest;
@@ -210,12 +226,20 @@ final class RequestTable {
       put(new Row(stored, instance, kept.take(stored, instance), command));
     }
     while (rows.size() > MAX_REQUESTS || startsWithExpired(rows, time)) {
-      forgottenUpTo = Math.max(forgottenUpTo, dropOutput(rows.removeFirst()).request().millis());
+      forgottenUpTo = Math.max(forgottenUpTo, forget(dropOutput(rows.removeFirst())));
     }
     while (startsWithExpired(ahead, time)) {
-      forgottenUpTo = Math.max(forgottenUpTo, ahead.removeFirst().request().millis());
+      forgottenUpTo = Math.max(forgottenUpTo, forget(ahead.removeFirst()));
     }
     dropOutputs();
+  }
+
+  /** Notes the time of a row that was removed, and returns it. */
+  private long forget(Row row) {
+    if (isFormat9.getAsBoolean() && !callers.isStoredId(row.request())) {
+      forgotten.add(row.request().millis());
+    }
+    return row.request().millis();
   }
 
   private static boolean startsWithExpired(RequestRows some, long time) {
@@ -275,6 +299,7 @@ final class RequestTable {
     rows.clear();
     ahead.clear();
     callers.clear();
+    forgotten.clear();
     forgottenAheadUpTo = 0;
     forgottenUpTo = 0;
     droppedUpTo = null;
@@ -301,6 +326,8 @@ final class RequestTable {
     private final long forgottenAheadUpTo;
     private final RequestRows ahead;
     private final CallerIds.Copy callers;
+    private final IdleCallers idle;
+    private final ForgottenTimes forgotten;
     private final byte[] sessions;
     private boolean isClosed;
 
@@ -311,6 +338,8 @@ final class RequestTable {
       this.forgottenAheadUpTo = table.forgottenAheadUpTo;
       this.ahead = table.ahead.copy();
       this.callers = table.callers.copy();
+      this.idle = table.callers.idle.copy();
+      this.forgotten = table.forgotten.copy();
       this.sessions = sessions;
     }
 
@@ -328,8 +357,17 @@ final class RequestTable {
       return bytes.toByteArray();
     }
 
+    /** Returns the oldest format that can hold this content. */
+    private byte format() {
+      if (!idle.isEmpty() || !forgotten.isEmpty()) {
+        return FORMAT_WITH_FORGOTTEN;
+      }
+      return callers.isEmpty() ? FORMAT_WITH_COMMANDS : FORMAT_WITH_CALLERS;
+    }
+
     private void write(DataOutputStream out) throws IOException {
-      out.writeByte(callers.isEmpty() ? FORMAT_WITH_COMMANDS : FORMAT_WITH_CALLERS);
+      byte format = format();
+      out.writeByte(format);
       out.writeLong(forgottenUpTo);
       out.writeInt(rows.size());
       for (Row row = rows.after(null); row != null; row = rows.after(row.request())) {
@@ -343,8 +381,12 @@ final class RequestTable {
       for (Row row = ahead.after(null); row != null; row = ahead.after(row.request())) {
         write(out, row);
       }
-      if (!callers.isEmpty()) {
+      if (format >= FORMAT_WITH_CALLERS) {
         callers.write(out);
+      }
+      if (format >= FORMAT_WITH_FORGOTTEN) {
+        idle.write(out);
+        forgotten.write(out);
       }
       out.write(sessions);
     }
@@ -362,6 +404,7 @@ final class RequestTable {
       rows.clear();
       ahead.clear();
       callers.close();
+      idle.clear();
     }
   }
 
@@ -379,7 +422,7 @@ final class RequestTable {
     }
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(encoded));
     byte format = in.readByte();
-    if (format < FORMAT || format > FORMAT_WITH_CALLERS) {
+    if (format < FORMAT || format > FORMAT_WITH_FORGOTTEN) {
       throw new IOException("the table of requests has the unknown format " + format);
     }
     forgottenUpTo = in.readLong();
@@ -400,8 +443,12 @@ final class RequestTable {
         ahead.put(new Row(request, instance, RequestOutputs.UNKNOWN, command));
       }
     }
-    if (format == FORMAT_WITH_CALLERS) {
+    if (format >= FORMAT_WITH_CALLERS) {
       callers.read(in);
+    }
+    if (format >= FORMAT_WITH_FORGOTTEN) {
+      callers.idle.read(in);
+      forgotten.read(in);
     }
     return in.readAllBytes();
   }

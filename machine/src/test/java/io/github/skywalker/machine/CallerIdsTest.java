@@ -32,7 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class CallerIdsTest {
   private static final long COMMAND = -1;
 
-  private RequestTable table = new RequestTable(new StoredResults());
+  private boolean isFormat9 = true;
+  private RequestTable table = new RequestTable(new StoredResults(), () -> isFormat9);
   private long time = 1_800_000_000_000L;
   private long instance;
 
@@ -75,7 +76,7 @@ final class CallerIdsTest {
   }
 
   @Test
-  void aCallIsRememberedForTenMinutesAfterItsExecution() throws IOException {
+  void aResultStaysForTenMinutesAndItsCallIsRefusedAfterThem() throws IOException {
     assertNull(send("a", 2));
     assertNull(send("a", 1), "calls may overtake each other");
     assertNull(send("b", 2));
@@ -87,7 +88,46 @@ final class CallerIdsTest {
     assertNull(send("a", 3));
     time++;
     assertEquals(FirstResult.Refusal.TOO_OLD, send("a", 2), "the caller is still known");
-    assertNull(send("b", 2), "the caller is forgotten");
+    for (int year = 0; year < 2; year++) {
+      assertEquals(FirstResult.Refusal.TOO_OLD, send("b", 2), "the caller is idle");
+      assertNull(send("new" + year, 1));
+      loadCheckpoint();
+      time += Duration.ofDays(365).toMillis();
+    }
+    assertNull(send("b", 3));
+    assertEquals(FirstResult.Refusal.TOO_OLD, send("b", 2), "the caller has returned");
+  }
+
+  @Test
+  void aValueBeforeFormat9ForgetsAnIdleCaller() throws IOException {
+    isFormat9 = false;
+    assertNull(send("a", 1));
+    time += RETENTION_MILLIS + 1;
+    assertNull(send("a", 1));
+    assertEquals(4, encode(table)[0], "0.8.0 reads no later format");
+  }
+
+  @Test
+  @Tag("extended")
+  void aYearOfCallersTakesBoundedSpaceAndRepeatsNoCall() throws IOException {
+    int callers = 2 * IdleCallers.GENERATION;
+    long pause = Duration.ofDays(365).toMillis() / callers;
+    for (int caller = 0; caller < callers; caller++) {
+      time += pause;
+      assertNull(send("c" + caller, 1));
+    }
+    for (int caller = 0; caller < 1_000; caller++) {
+      time += pause;
+      assertNull(send("from the clock" + caller, 1_000 * time));
+    }
+    int bytes = encode(table).length;
+    assertTrue(bytes < 17 * IdleCallers.GENERATION, () -> "a generation is dropped: " + bytes);
+    loadCheckpoint();
+    for (int caller = 0; caller < callers; caller += 1_001) {
+      assertEquals(FirstResult.Refusal.TOO_OLD, send("c" + caller, 1));
+    }
+    assertNull(send("c0", 2));
+    assertEquals(FirstResult.Refusal.TOO_OLD, send("c0", 1));
   }
 
   @Test
@@ -113,7 +153,7 @@ final class CallerIdsTest {
     time += RETENTION_MILLIS;
     assertEquals(new FirstResult.Executed(2, null, false), send("b", 1));
     time++;
-    assertNull(send("b", 1));
+    assertEquals(FirstResult.Refusal.TOO_OLD, send("b", 1));
   }
 
   @Test
@@ -134,7 +174,7 @@ final class CallerIdsTest {
   @Tag("extended")
   void theCallersAreBoundedAndShareTheHeapOfTheNode(@TempDir Path directory) throws IOException {
     StoredResults node = new StoredResults(new PageFile(new FileDisk(), directory, "ids", 0), null);
-    table = new RequestTable(node);
+    table = new RequestTable(node, () -> true);
     for (int caller = 0; caller < CallerIds.MAX_CALLERS; caller++) {
       time++;
       assertNull(send("c" + caller, 1));
@@ -147,7 +187,7 @@ final class CallerIdsTest {
 
     time += RETENTION_MILLIS + 1;
     assertNull(send("new", 1));
-    assertTrue(node.requestPages.heapBytes() < 64 << 10, "the pages are free");
+    assertTrue(node.requestPages.heapBytes() < 8 << 20, "only the highest numbers remain");
     table.clear();
     assertEquals(0, node.requestPages.heapBytes());
   }
@@ -155,7 +195,7 @@ final class CallerIdsTest {
   @Test
   void aReplicaThatLoadsCheckpointsDecidesLikeOneThatDoesNot() throws IOException {
     Random random = new Random(1);
-    RequestTable steady = new RequestTable(new StoredResults());
+    RequestTable steady = new RequestTable(new StoredResults(), () -> true);
     Map<RequestId, Long> executedAt = new HashMap<>();
     for (int step = 0; step < 5_000; step++) {
       time += random.nextInt(20_000);
@@ -166,8 +206,7 @@ final class CallerIdsTest {
       assertEquals(expected, send(caller, number));
       if (expected == null) {
         steady.add(id, COMMAND, time, instance, null, true);
-        Long before = executedAt.put(id, time);
-        assertTrue(before == null || time - before > RETENTION_MILLIS);
+        assertNull(executedAt.put(id, time));
       }
       if (step % 7 == 0) {
         loadCheckpoint();

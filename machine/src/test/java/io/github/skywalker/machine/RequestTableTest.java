@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,6 +18,7 @@ import io.github.skywalker.storage.disk.PageFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +31,7 @@ final class RequestTableTest {
   private static final long NOW = 1_800_000_000_000L;
 
   private final StoredResults store = new StoredResults();
-  private final RequestTable table = new RequestTable(store);
+  private final RequestTable table = new RequestTable(store, () -> true);
 
   private void execute(RequestId request, Object output) {
     assertNull(table.find(request, ANY_COMMAND, NOW), "executed now");
@@ -105,7 +107,8 @@ final class RequestTableTest {
 
   @Test
   void theOutputsOfAllGroupsOfANodeHaveOneBound() throws IOException {
-    List<RequestTable> groups = Stream.generate(() -> new RequestTable(store)).limit(100).toList();
+    List<RequestTable> groups =
+        Stream.generate(() -> new RequestTable(store, () -> true)).limit(100).toList();
     groups.forEach(group -> fill(group, 1));
     long kept = 0;
     for (RequestTable group : groups) {
@@ -128,7 +131,8 @@ final class RequestTableTest {
   @Test
   void largeOutputsHaveTheirOwnBoundForTheNode() {
     execute(new RequestId(NOW, 1), new byte[] {1});
-    List<RequestTable> groups = Stream.generate(() -> new RequestTable(store)).limit(100).toList();
+    List<RequestTable> groups =
+        Stream.generate(() -> new RequestTable(store, () -> true)).limit(100).toList();
     RequestId request = new RequestId(NOW, 2);
     byte[] output = new byte[RequestTable.MAX_OUTPUT_BYTES];
     groups.forEach(group -> group.add(request, ANY_COMMAND, NOW, 7, output, true));
@@ -148,9 +152,9 @@ final class RequestTableTest {
         RequestId request = new RequestId(NOW, 1);
         byte[] output = new byte[length];
         output[length - 1] = 1;
-        RequestTable written = new RequestTable(store);
+        RequestTable written = new RequestTable(store, () -> true);
         written.add(request, command, NOW, 7, output, true);
-        RequestTable restarted = new RequestTable(store);
+        RequestTable restarted = new RequestTable(store, () -> true);
         restarted.kept.load(written.encodeOutputs());
         restarted.add(request, command, NOW, 7, null, false);
         for (RequestTable read : List.of(throughCheckpoint(written), restarted)) {
@@ -166,7 +170,8 @@ final class RequestTableTest {
   void theIdsOfAllGroupsOfANodeHaveOneBoundOnTheHeap(@TempDir Path directory) throws IOException {
     StoredResults node =
         new StoredResults(new PageFile(new FileDisk(), directory, "ids", 0), 1 << 20, null);
-    List<RequestTable> groups = Stream.generate(() -> new RequestTable(node)).limit(50).toList();
+    List<RequestTable> groups =
+        Stream.generate(() -> new RequestTable(node, () -> true)).limit(50).toList();
     int requests = 2_000;
     for (int i = 0; i < requests; i++) {
       for (RequestTable group : groups) {
@@ -190,7 +195,7 @@ final class RequestTableTest {
   void oneBusyGroupDisplacesNoOutputOfAnother() throws IOException {
     RequestId request = new RequestId(NOW, 1);
     execute(request, new byte[] {5});
-    RequestTable busy = new RequestTable(store);
+    RequestTable busy = new RequestTable(store, () -> true);
     fill(busy, 40);
     busy.restore(busy.copy(new byte[0]).encode());
     assertArrayEquals(new byte[] {5}, (byte[]) first(request).output());
@@ -203,7 +208,7 @@ final class RequestTableTest {
     table.add(
         new RequestId(NOW - RequestTable.RETENTION_MILLIS - 1, 3), ANY_COMMAND, NOW, 8, null, true);
     byte[] encoded = table.copy(new byte[0]).encode();
-    RequestTable other = new RequestTable(new StoredResults());
+    RequestTable other = new RequestTable(new StoredResults(), () -> true);
     other.restore(encoded);
     assertArrayEquals(encoded, other.copy(new byte[0]).encode());
     assertArrayEquals(
@@ -228,7 +233,7 @@ final class RequestTableTest {
   private static final long YEAR = 365 * 86_400_000L;
 
   private static RequestTable throughCheckpoint(RequestTable from) throws IOException {
-    RequestTable to = new RequestTable(new StoredResults());
+    RequestTable to = new RequestTable(new StoredResults(), () -> true);
     to.restore(from.copy(new byte[0]).encode());
     return to;
   }
@@ -268,6 +273,24 @@ final class RequestTableTest {
         FirstResult.Refusal.TOO_OLD,
         loaded.find(new RequestId(NOW + YEAR, 1), ANY_COMMAND, NOW + 1));
     assertNull(loaded.find(new RequestId(NOW + 3_000, 2), ANY_COMMAND, NOW + 3_000));
+  }
+
+  @Test
+  void aForgottenRequestFromTheFutureIsRefusedWhenItsDateComes() throws IOException {
+    List<RequestId> executed = new ArrayList<>();
+    for (int minute = 0; minute < 600; minute++) {
+      long time = NOW + minute * 60_000L + (minute < 300 ? -YEAR : YEAR);
+      executed.add(new RequestId(time, 1));
+      table.add(executed.getLast(), ANY_COMMAND, time, 5, null, true);
+    }
+    table.timeWasReset(NOW);
+    RequestTable loaded = throughCheckpoint(table);
+    for (RequestId id : executed) {
+      assertNotNull(loaded.find(id, ANY_COMMAND, Math.max(NOW, id.millis())), id::toString);
+    }
+    for (long time : new long[] {NOW + 3_000, NOW + YEAR, executed.getLast().millis() + 1}) {
+      assertNull(loaded.find(new RequestId(time, 2), ANY_COMMAND, time));
+    }
   }
 
   @Test

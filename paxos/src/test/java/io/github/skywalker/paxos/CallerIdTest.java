@@ -11,9 +11,11 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.VirtualClient;
+import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -111,6 +113,9 @@ final class CallerIdTest {
         IntStream.rangeClosed(1, 3).forEach(number -> assertOutput(number, server.group("orders")));
       }
       assertEquals(Status.CONFLICT, remote.propose(bytes("other"), call("app", 1)).join().status());
+
+      VirtualBed.pass(Duration.ofMinutes(11));
+      assertEquals(Status.TIMEOUT, remote.call(bytes("pay3"), call("app", 3)).join().status());
       assertEquals("pay1,pay2,pay3", ManagedCluster.text(remote.query(new byte[0]).join()));
     }
   }

@@ -46,6 +46,9 @@ final class Call implements ProposeCallback {
   /** Whether an attempt has ended with an unknown outcome. */
   private boolean mayBeExecuted;
 
+  /** Whether the group has refused an id as too old, and so has told its time. */
+  private boolean wasTooOld;
+
   private @Nullable ProposeResult last;
 
   /** The result of an attempt that was executed, and has lost its output. */
@@ -97,7 +100,9 @@ final class Call implements ProposeCallback {
     if ((isTooOld || outcome.equals(Proposal.AHEAD)) && ownsId && !mayBeExecuted) {
       // The clock is wrong, or the group is busy. No attempt was executed, so a new id is safe.
       last = isTooOld ? OUTDATED : outcome;
-      options = options.withRequestId(calls.newId());
+      options =
+          options.withRequestId(isTooOld && wasTooOld ? calls.newIdWithoutTime() : calls.newId());
+      wasTooOld |= isTooOld;
       pause();
       return;
     }

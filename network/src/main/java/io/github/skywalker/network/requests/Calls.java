@@ -1,5 +1,7 @@
 package io.github.skywalker.network.requests;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
@@ -11,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,8 @@ public final class Calls {
 
   private final Map<Call, RunLoop.Timer> paused = new LinkedHashMap<>();
   private long pausedBytes;
+  private @Nullable UUID caller;
+  private long lastNumber;
   private boolean isClosed;
 
   Calls(RunLoop loop, Clock clock, Executor callbacks, long seed) {
@@ -78,6 +83,13 @@ public final class Calls {
   synchronized RequestId newId() {
     long millis = Math.max(1, clock.wallMillis() + correctionMillis);
     return new RequestId(millis, random.nextLong(Long.MAX_VALUE));
+  }
+
+  /** Returns an id for a group that refuses its own time, as it can after a reset. Rule E19. */
+  synchronized RequestId newIdWithoutTime() {
+    caller = caller != null ? caller : new UUID(random.nextLong(), random.nextLong());
+    lastNumber = Math.max(lastNumber + 1, MILLISECONDS.toMicros(newId().millis()));
+    return RequestId.ofCaller(caller, lastNumber);
   }
 
   /**

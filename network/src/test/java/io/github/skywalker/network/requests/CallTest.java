@@ -143,6 +143,16 @@ class CallTest {
   }
 
   @Test
+  void aGroupThatRefusesItsOwnTimeGetsAnIdWithoutOne() {
+    CompletableFuture<ProposeResult> call = call();
+    List.of(Proposal.TOO_OLD, Proposal.TOO_OLD, DONE).forEach(this::end);
+    assertEquals(DONE, call.getNow(null));
+    assertEquals(
+        List.of(true, true, false),
+        attempts.stream().map(each -> each.options.requestId().orElseThrow().hasTime()).toList());
+  }
+
+  @Test
   void anOutdatedIdIsReplacedOnlyIfNoAttemptCanHaveBeenExecuted() {
     CompletableFuture<ProposeResult> call = call();
     end(Proposal.TOO_OLD);
