@@ -39,9 +39,10 @@ public interface Feed extends Flow.Publisher<FeedEvent> {
    * Begins after the position that a named consumer has {@linkplain GroupFeed#commit committed}. A
    * new consumer is stored in each group at {@link FeedPosition#START}. If a group has deleted
    * events by then, the subscription ends with {@link FeedException.Reason#FELL_BEHIND}. To begin
-   * later, commit that position first. A managed group that was restored, recovered or created
-   * again since the last commit gives {@link FeedException.Reason#HISTORY_CHANGED}, until the next
-   * one.
+   * later, commit that position first. A group that was restored or recovered, or whose name the
+   * consumer has followed in a former group, gives {@link FeedException.Reason#HISTORY_CHANGED}
+   * until the next commit. A newer subscription with this name ends this one with {@link
+   * FeedException.Reason#REPLACED}.
    *
    * @throws IllegalArgumentException if the name is invalid; see {@link Catalog#checkName}
    */

@@ -24,7 +24,10 @@ public final class FeedException extends RuntimeException {
     REFUSED,
 
     /** The node or client of the subscriber was closed. */
-    CLOSED
+    CLOSED,
+
+    /** A newer subscription has the name of the consumer, and continues from its last commit. */
+    REPLACED
   }
 
   /** See {@link #reason()}. */

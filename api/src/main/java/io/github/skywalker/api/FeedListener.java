@@ -22,7 +22,9 @@ public interface FeedListener {
   /**
    * Called in a subscription to a type when one of its groups was deleted, with its unread events.
    * A named consumer also gets the deletions from the time when it was down, at least once, and
-   * before the events of a new group with that name.
+   * before the events of a new group with that name. In a restored cluster, any named consumer also
+   * gets this call before its first start in a new group, because a lost group may have had the
+   * name.
    */
   default void onDeleted(String group) throws Exception {}
 

@@ -33,7 +33,8 @@ public interface GroupFeed extends Feed {
    * Stores the position of a named consumer in the group, unless it has a later one. The group
    * holds the later events back, up to {@link FeedOptions#heldBytes}. Fails with {@link
    * Status#CONFLICT} if the position is beyond the end of the feed, or there would be more than
-   * {@link #MAX_CONSUMERS}.
+   * {@link #MAX_CONSUMERS}. It also fails so while this node or client has a subscription of the
+   * consumer that a newer one has replaced.
    *
    * @throws IllegalArgumentException if the name is invalid; see {@link Catalog#checkName}
    */

@@ -39,18 +39,18 @@ class BlockedSubscriberTest {
                 .timeout(Duration.ofSeconds(30))
                 .connect()) {
       cluster.catalog(0).createGroup("a", EchoMachine.TYPE, 1).join();
-      Feed feed = client.feeds().group("a").forConsumer("slow");
+      Feed feed = client.feeds().group("a");
       CountDownLatch gate = new CountDownLatch(1);
       BlockingQueue<String> slow = new LinkedBlockingQueue<>();
-      feed.listen(
-              event -> {
-                gate.await();
-                slow.add(text(event.key()));
-              })
+      feed.forConsumer("slow")
+          .listen(event -> {
+            gate.await();
+            slow.add(text(event.key()));
+          })
           .started()
           .join();
       BlockingQueue<String> fast = new LinkedBlockingQueue<>();
-      feed.listen(event -> fast.add(text(event.key()))).started().join();
+      feed.forConsumer("fast").listen(event -> fast.add(text(event.key()))).started().join();
 
       List<String> large =
           IntStream.rangeClosed(1, 60).mapToObj(i -> i + "x".repeat(50_000)).toList();

@@ -4,8 +4,10 @@ import static io.github.skywalker.paxos.ManagedCluster.text;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Feed;
 import io.github.skywalker.api.FeedEvent;
 import io.github.skywalker.api.FeedException;
@@ -14,16 +16,22 @@ import io.github.skywalker.api.FeedListener;
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.FeedStatus;
 import io.github.skywalker.api.FeedSubscription;
+import io.github.skywalker.api.Feeds;
 import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -215,6 +223,80 @@ final class ConsumerTest {
     Reloader reloader = new Reloader("later");
     catchUp(cluster.ofType(), reloader);
     assertEquals(Map.of("later", Reason.HISTORY_CHANGED), reloader.errors);
+  }
+
+  @Test
+  void aConsumerThatIsYoungerThanTheBackupLearnsOfTheRestore() throws Exception {
+    cluster.create("a", "saved");
+    cluster.backUp();
+    cluster.count("a", "lost");
+    List.of("gone", "again").forEach(group -> cluster.create(group, "lost"));
+    catchUp(cluster.ofType(), new Indexer());
+    cluster.restore();
+    cluster.create("again", "new");
+
+    assertEquals(Reason.HISTORY_CHANGED, errorOf(cluster.ofGroup("a")).reason());
+    Reloader reloader = new Reloader("a");
+    catchUp(cluster.ofType(), reloader);
+    assertEquals(Map.of("a", Reason.HISTORY_CHANGED), reloader.errors);
+    catchUp(cluster.ofType(), new Indexer()); // It is told only once.
+  }
+
+  @Test
+  @Tag("extended")
+  void aConsumerOfOneGroupLearnsThatARestoreHasLostItsFormerGroup() throws Exception {
+    cluster.backUp();
+    cluster.create("a", "lost");
+    catchUp(cluster.ofGroup("a"), new Indexer());
+    cluster.restore();
+    cluster.create("a", "new");
+    catchUp(cluster.ofGroup("a"), new Indexer());
+    catchUp(cluster.ofGroup("a"), new Indexer()); // A second deletion would discard "new".
+  }
+
+  @Test
+  void aNewerSubscriptionEndsTheOlderOneAndRefusesItsCommits() throws Exception {
+    cluster.create("a", "first");
+    FeedPosition first = cluster.ofGroup("a").status().join().newest();
+    List<Runnable> delayed = new ArrayList<>();
+    FeedSubscription older =
+        cluster.ofType().forConsumer(NAME).deliverOn(delayed::add).listen(_ -> {});
+    Wait.seconds(30).until(() -> !delayed.isEmpty());
+
+    Feeds ofNode = cluster.nodes.node(2).feeds();
+    FeedSubscription newer = ofNode.type(TallyMachine.TYPE).forConsumer(NAME).listen(new Indexer());
+    newer.started().get(30, SECONDS);
+    Throwable refusal =
+        assertThrows(CompletionException.class, cluster.ofGroup("a").commit(NAME, first)::join);
+    assertEquals(Status.CONFLICT, ControlResult.ofFailure(refusal).status());
+    assertEquals(
+        Map.of(NAME, FeedPosition.START), cluster.ofGroup("a").status().join().consumers());
+
+    cluster.create("later", "second"); // Both find this group, and the newer one keeps it.
+    VirtualBed.pass(Duration.ofSeconds(2));
+    delayed.forEach(Runnable::run);
+    assertEquals(Reason.REPLACED, TallyCluster.endOf(older).reason());
+    cluster.count("later", "third");
+    Wait.seconds(30).untilAsserted(() -> assertEquals(cluster.counts, index));
+    ofNode.group("a").commit(NAME, first).join();
+    assertFalse(newer.ended().isDone());
+  }
+
+  @Test
+  void aRolloutOfAConsumerContinuesAfterItsLastCommit() throws Exception {
+    cluster.create("a", "first");
+    FeedSubscription older = cluster.ofGroup("a").forConsumer(NAME).listen(new Indexer());
+    Wait.seconds(30).untilAsserted(() -> assertEquals(cluster.counts, index));
+    cluster.ofGroup("a").commit(NAME, reached.get("a")).join();
+
+    for (Feeds next : List.of(cluster.client.feeds(), cluster.nodes.node(1).feeds())) {
+      FeedSubscription newer = next.group("a").forConsumer(NAME).listen(new Indexer());
+      assertEquals(Reason.REPLACED, TallyCluster.endOf(older).reason());
+      cluster.count("a", "next");
+      Wait.seconds(30).untilAsserted(() -> assertEquals(cluster.counts, index));
+      next.group("a").commit(NAME, reached.get("a")).join();
+      older = newer;
+    }
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.FeedStatus;
 import io.github.skywalker.api.GroupFeed;
+import io.github.skywalker.proto.Claim;
 import io.github.skywalker.proto.ConsumerPosition;
 import io.github.skywalker.proto.EventPosition;
 import io.github.skywalker.proto.FeedImage;
@@ -233,19 +234,24 @@ public final class FeedState {
     return stored == null ? null : stored.getPosition();
   }
 
-  /** Returns the history in which a consumer has got its position; 0 if it is unknown. Rule O12. */
-  public long historyOf(String name) {
-    return tables.consumers.getOrDefault(name, ConsumerPosition.getDefaultInstance()).getHistory();
+  /** Returns the row of a consumer; an empty one if it does not exist. */
+  public ConsumerPosition rowOf(String name) {
+    return tables.consumers.getOrDefault(name, ConsumerPosition.getDefaultInstance());
   }
 
-  /** Identifies the key of shards to which a consumer belongs; 0 for none. Rule G29. */
-  public long ownerOf(String name) {
-    return tables.consumers.getOrDefault(name, ConsumerPosition.getDefaultInstance()).getOwner();
-  }
-
-  /** Whether a consumer belongs to another key than a call does. */
+  /** Whether a consumer belongs to another key of shards than a call does. Rule G29. */
   public boolean hasOtherOwner(String name, long owner) {
-    return owner != 0 && ownerOf(name) != 0 && ownerOf(name) != owner;
+    long stored = rowOf(name).getOwner();
+    return owner != 0 && stored != 0 && stored != owner;
+  }
+
+  /** Whether a newer subscription has claimed a consumer. An empty claim has no end. Rule O18. */
+  public boolean isReplaced(String name, Claim claim) {
+    ConsumerPosition row = rowOf(name);
+    return claim.getSubscriber() != 0
+        && row.hasClaim()
+        && row.getClaim().getSubscriber() != claim.getSubscriber()
+        && row.getClaim().getSince() >= claim.getSince();
   }
 
   /** The positions that hold events back. They are looked up only when events are old. */
@@ -260,35 +266,51 @@ public final class FeedState {
     return all;
   }
 
-  /** Adds a consumer before the first event, if it is new and there is room. Rule O10. */
+  /**
+   * Adds a consumer before the first event, if it is new and there is room. Stores its claim,
+   * unless that is replaced. Rules O10, O18.
+   */
   public void register(ConsumerPosition consumer) {
-    ConsumerPosition before = own().consumers.get(consumer.getName());
+    String name = consumer.getName();
+    ConsumerPosition before = own().consumers.get(name);
     if (before == null) {
       commit(consumer.toBuilder().setPosition(EventPosition.getDefaultInstance()).build());
-    } else {
-      ConsumerPosition.Builder known = before.toBuilder();
-      known.setHistory(before.getHistory() == 0 ? consumer.getHistory() : before.getHistory());
-      known.setOwner(before.getOwner() == 0 ? consumer.getOwner() : before.getOwner());
-      own().consumers.put(consumer.getName(), known.build());
+      return;
     }
+    ConsumerPosition.Builder known = before.toBuilder();
+    known.setHistory(before.getHistory() == 0 ? consumer.getHistory() : before.getHistory());
+    known.setOwner(before.getOwner() == 0 ? consumer.getOwner() : before.getOwner());
+    Claim claim = consumer.getClaim();
+    if (consumer.hasClaim()
+        && claim.getSubscriber() != before.getClaim().getSubscriber()
+        && !isReplaced(name, claim)
+        && !hasOtherOwner(name, consumer.getOwner())) {
+      known.setClaim(claim);
+    }
+    own().consumers.put(name, known.build());
   }
 
   /**
    * Moves a consumer forward, or adds it. The first position in another history may also move it
-   * back. Ignores a position beyond the end, and one of another owner.
+   * back. Ignores a position beyond the end, one of another owner, and one with a replaced claim.
    */
   public void commit(ConsumerPosition next) {
     ConsumerPosition before = own().consumers.get(next.getName());
     long number = next.getPosition().getNumber();
     if (number <= own().events.newest().getNumber()
         && !hasOtherOwner(next.getName(), next.getOwner())
+        && !isReplaced(next.getName(), next.getClaim())
         && (before == null
             ? own().consumers.size() < GroupFeed.MAX_CONSUMERS
             : before.getPosition().getNumber() <= number
                 || (before.getHistory() != 0 && before.getHistory() != next.getHistory()))) {
       // A consumer of the whole shard may commit through the handle of any key.
       long owner = before == null ? next.getOwner() : before.getOwner();
-      own().consumers.put(next.getName(), next.toBuilder().setOwner(owner).build());
+      ConsumerPosition.Builder row = next.toBuilder().setOwner(owner);
+      if (before != null && before.hasClaim()) {
+        row.setClaim(before.getClaim());
+      }
+      own().consumers.put(next.getName(), row.build());
     }
   }
 

@@ -1,5 +1,7 @@
 package io.github.skywalker.network.feed;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.FeedException.Reason;
 import io.github.skywalker.api.FeedPosition;
@@ -46,6 +48,9 @@ final class GroupCursor {
   private Phase phase = Phase.FOLLOWED;
   private boolean isStopped;
 
+  /** The keys of the group in the {@link Claims}. */
+  private List<GroupKey> claimed = List.of();
+
   /** Whether the listener has taken an error since the last events. */
   private boolean hasFailed;
 
@@ -76,6 +81,9 @@ final class GroupCursor {
     if (pages != null) {
       pages.cancel();
     }
+    if (reader.consumer instanceof NamedConsumer consumer) {
+      claimed.forEach(each -> reader.feeds.claims.remove(each, consumer));
+    }
   }
 
   /** Asks for no events until the next {@link #await}. */
@@ -91,7 +99,9 @@ final class GroupCursor {
                 ? CompletableFuture.completedFuture(FeedAnswer.getDefaultInstance())
                 : reader.feeds.calls.call(key, question),
         answer -> {
-          if (!isStopped) {
+          if (answer.getIsReplaced()) {
+            requireNonNull(reader.consumer).replaced();
+          } else if (!isStopped) {
             then.accept(answer);
           }
         },
@@ -101,13 +111,30 @@ final class GroupCursor {
   /* The start. */
 
   void findStart() {
-    NamedConsumer consumer = reader.consumer;
+    // A running subscription has seen the former groups with this name itself.
     call(
-        consumer == null ? FeedCall.newBuilder().setStatus(true) : consumer.registration(),
+        reader.consumer == null
+            ? FeedCall.newBuilder().setStatus(true)
+            : registration().setAsksForNamesake(!isLater()),
         this::found);
   }
 
+  private FeedCall.Builder registration() {
+    return requireNonNull(reader.consumer).registration(isLater());
+  }
+
+  /** Whether the subscription has found this group after its start. */
+  private boolean isLater() {
+    return !reader.isStarting(this);
+  }
+
   private void found(FeedAnswer answer) {
+    if (answer.getMayHaveNamesake()) {
+      // The registration comes second, so that a consumer which crashes here is told again.
+      queue.addDeletion(answer.getGroup().getName());
+      queue.add(() -> reader.onLoop(() -> call(registration(), this::found)));
+      return;
+    }
     if (answer.hasGroup()) {
       name = answer.getGroup().getName();
       // A listed id stays, so that a group which has taken the name counts as a later one.
@@ -123,6 +150,7 @@ final class GroupCursor {
           "the positions belong to shards that were deleted, and created again with another"
               + " number");
     } else {
+      claim(answer);
       attach(answer, firstPosition(answer));
     }
   }
@@ -172,7 +200,9 @@ final class GroupCursor {
     } else if (!isLeftOut) {
       phase = Phase.FOLLOWED;
     }
-    if (isLeftOut && result.getKind() != Result.Kind.NO_GROUP) {
+    if (isLeftOut
+        && result.getKind() != Result.Kind.NO_GROUP
+        && result.getKind() != Result.Kind.REPLACED) {
       reader.later(LEFT_OUT_NANOS, this::checkLeftOut);
       return;
     }
@@ -186,6 +216,7 @@ final class GroupCursor {
       case FELL_BEHIND -> refused(Reason.FELL_BEHIND, result.getDetail());
       case HISTORY_CHANGED -> refused(Reason.HISTORY_CHANGED, result.getDetail());
       case NO_GROUP -> refused(Reason.NO_GROUP, result.getDetail());
+      case REPLACED -> requireNonNull(reader.consumer).replaced();
       default -> refused(Reason.REFUSED, result.getDetail());
     }
   }
@@ -299,7 +330,32 @@ final class GroupCursor {
     } else if (reader.consumer == null) {
       followFrom(position);
     } else {
-      call(reader.consumer.commit(position), done -> attach(done, position));
+      call(
+          reader.consumer.commit(position).setClaim(watch.getClaim()),
+          done -> committed(done, position));
+    }
+  }
+
+  /** A registration that has met another history has claimed nothing, so it is repeated. */
+  private void committed(FeedAnswer answer, EventPosition position) {
+    if (watch.hasClaim()) {
+      attach(answer, position);
+      return;
+    }
+    call(
+        registration(),
+        registered -> {
+          claim(registered);
+          attach(answer, position);
+        });
+  }
+
+  /** Lets the watches and the commits of a named consumer carry its claim. Rule O18. */
+  private void claim(FeedAnswer registered) {
+    if (reader.consumer instanceof NamedConsumer consumer && registered.getConsumersCount() > 0) {
+      watch.setConsumer(consumer.name).setClaim(consumer.claimIn(registered));
+      claimed = List.of(GroupKey.of(name), GroupKey.of(watch.getGroup()));
+      claimed.forEach(each -> reader.feeds.claims.put(each, consumer, watch.getClaim()));
     }
   }
 

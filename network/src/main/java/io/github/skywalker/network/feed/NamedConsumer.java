@@ -2,6 +2,7 @@ package io.github.skywalker.network.feed;
 
 import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.FeedException.Reason;
+import io.github.skywalker.proto.Claim;
 import io.github.skywalker.proto.ConsumerChange;
 import io.github.skywalker.proto.EventPosition;
 import io.github.skywalker.proto.FeedAnswer;
@@ -14,17 +15,58 @@ import java.util.concurrent.CompletableFuture;
  * The calls of a subscription for a named consumer. The catalog keeps the deleted groups of the
  * consumer until the listener has taken them. Rule O12. Thread: the loop.
  */
-record NamedConsumer(FeedReader reader, String name) {
+final class NamedConsumer {
+  final String name;
 
-  /** Returns the call for the stored position in a group. */
-  FeedCall.Builder registration() {
+  private final FeedReader reader;
+  private final long subscriber;
+
+  /** The highest number among the claims of this subscription. */
+  private long since;
+
+  NamedConsumer(FeedReader reader, String name) {
+    this.reader = reader;
+    this.name = name;
+    this.subscriber = reader.feeds.watches.newSubscription();
+  }
+
+  /**
+   * Returns the call for the stored position in a group. In a later group, the claim has the age of
+   * the subscription, so that it cannot replace a newer one. Rule O18.
+   */
+  FeedCall.Builder registration(boolean isLaterGroup) {
     return FeedCall.newBuilder()
         .setRegister(name)
+        .setClaim(Claim.newBuilder().setSubscriber(subscriber).setSince(isLaterGroup ? since : 0))
         .setOwner(reader.selection.owner())
         .setCheck(
             reader.selection.isOfType()
                 ? FeedCall.Check.HISTORY // The listener has got the deletions of the type.
                 : FeedCall.Check.HISTORY_AND_NAME);
+  }
+
+  /** Returns the claim from the answer to a registration. Before format 9, its number is 0. */
+  Claim claimIn(FeedAnswer registered) {
+    long granted = registered.getConsumers(0).getClaim().getSince();
+    since = Math.max(since, granted);
+    return Claim.newBuilder().setSubscriber(subscriber).setSince(granted).build();
+  }
+
+  /** Ends the subscription, and drops the events that wait for its listener. */
+  void replaced() {
+    reader.queue.abort(
+        new FeedException(Reason.REPLACED, "", "The subscription has ended: " + whyReplaced(name)));
+  }
+
+  static String whyReplaced(String name) {
+    return "a newer subscription has the name of the consumer \""
+        + name
+        + "\". If both must run, give each its own name";
+  }
+
+  /** Thread: any. */
+  boolean hasEnded() {
+    return reader.queue.ended.isDone();
   }
 
   FeedCall.Builder commit(EventPosition position) {

@@ -28,6 +28,7 @@ public final class RoutedFeeds implements Feeds {
   final FeedCalls calls;
   final Watches<?> watches;
   final Executor threads;
+  final Claims claims = new Claims();
 
   // Guarded by `this`.
   private final Map<SubscriberQueue, FeedReader> readers = new LinkedHashMap<>();

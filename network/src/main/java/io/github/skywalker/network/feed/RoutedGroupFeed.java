@@ -7,7 +7,10 @@ import io.github.skywalker.api.Feed;
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.FeedStatus;
 import io.github.skywalker.api.GroupFeed;
+import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.proto.ConsumerChange;
 import io.github.skywalker.proto.ConsumerPosition;
 import io.github.skywalker.proto.FeedAnswer;
@@ -53,6 +56,12 @@ final class RoutedGroupFeed extends SelectedFeed implements GroupFeed {
             .setName(checkConsumer(consumer))
             .setPosition(FeedCodec.write(position));
     return call(FeedCall.newBuilder().setCommit(next))
+        .thenApply(done -> {
+          if (done.getIsReplaced()) {
+            throw new NodeException(Status.CONFLICT, NamedConsumer.whyReplaced(consumer));
+          }
+          return done;
+        })
         .thenCompose(done ->
             done.getNeedsCatalog()
                 ? feeds
@@ -88,9 +97,12 @@ final class RoutedGroupFeed extends SelectedFeed implements GroupFeed {
 
   private CompletableFuture<FeedAnswer> call(FeedCall.Builder call) {
     return group instanceof GroupFinder.OfKey key
-        ? key.lookup()
-            .get()
-            .thenCompose(found -> feeds.calls.call(found, call.setOwner(key.owner())))
-        : feeds.calls.call(((GroupFinder.Fixed) group).group(), call);
+        ? key.lookup().get().thenCompose(found -> call(found, call.setOwner(key.owner())))
+        : call(((GroupFinder.Fixed) group).group(), call);
+  }
+
+  private CompletableFuture<FeedAnswer> call(GroupKey found, FeedCall.Builder call) {
+    feeds.claims.find(found, call.getCommit().getName()).ifPresent(call::setClaim);
+    return feeds.calls.call(found, call);
   }
 }

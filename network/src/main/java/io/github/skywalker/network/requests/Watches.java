@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ public final class Watches<T> {
   private final SplittableRandom random;
   private final Map<T, Line> lines = new HashMap<>();
   private final long subscriber;
+  private final AtomicLong subscriptions = new AtomicLong();
   private long lastWatch;
 
   /**
@@ -57,6 +59,11 @@ public final class Watches<T> {
     this.destinations = destinations;
     this.random = new SplittableRandom(seed);
     this.subscriber = random.nextLong();
+  }
+
+  /** Returns a number that no other subscription of any process has. Thread: any. */
+  public long newSubscription() {
+    return subscriber + subscriptions.incrementAndGet();
   }
 
   /** Waits for one result at a time, at any node that can give it. */

@@ -508,6 +508,15 @@ public final class Group {
     return newMachines;
   }
 
+  public Clock clock() {
+    return context.clock();
+  }
+
+  /** The newest format that all nodes of the cluster read. */
+  public int finalizedFormat() {
+    return services.resources().storage().directory().finalizedFormat();
+  }
+
   public GroupVersions versions() {
     return versions;
   }

@@ -174,6 +174,11 @@ public final class GroupView {
     return master().map(own -> new Master(own.member(), tokenBase + own.version()));
   }
 
+  /** Differs after each restore, recovery and import, from the first master on; otherwise 0. */
+  public long tokenBase() {
+    return tokenBase;
+  }
+
   /** Returns the instance of the master entry that has a fencing token. */
   long instanceOf(long token) {
     return token - tokenBase;

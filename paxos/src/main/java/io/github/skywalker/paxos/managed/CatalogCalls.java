@@ -116,9 +116,7 @@ final class CatalogCalls implements Catalog {
     GroupCreation.checkReplicas(replicas);
     CompletableFuture<Integer> id = new CompletableFuture<>();
     creations.create(() -> submit(name, purpose, type, replicas), id);
-    return toUser(
-        id.thenCompose(newGroups::opened)
-            .thenCompose(created -> endings.awaitKnownDeletions().thenApply(known -> created)));
+    return toUser(id.thenCompose(newGroups::opened).thenCompose(newGroups::succeeded));
   }
 
   private CompletableFuture<Integer> submit(

@@ -125,7 +125,7 @@ public final class ManagedNode implements Visitors {
 
     NearestReplicas nearest = new NearestReplicas(view, links);
     this.feedRequests = new FeedRequests(resources, view, nearest);
-    this.newGroups = new NewGroups(view, clock);
+    this.newGroups = new NewGroups(view, clock, this::awaitKnownDeletions);
     RequestServer server = new RequestServer(resources, view, nearest, feedRequests, newGroups);
     this.routers = new NodeRouters(resources, network, view, server, results);
     this.loading = new CatalogLoading(resources);
@@ -189,6 +189,10 @@ public final class ManagedNode implements Visitors {
   }
 
   /* The inputs of the loop, for the parts that are created before it. */
+
+  private CompletableFuture<Void> awaitKnownDeletions() {
+    return endings.awaitKnownDeletions();
+  }
 
   private void checkSoon() {
     management.checkSoon();

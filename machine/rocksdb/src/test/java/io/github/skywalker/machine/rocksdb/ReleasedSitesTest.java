@@ -102,15 +102,10 @@ class ReleasedSitesTest {
       sites.start(EAST);
 
       assertDelivered(sites, EAST, 4, journal);
-      if (Releases.formatOf(release) < 5) {
-        assertEventsContinue(sites, EAST, BACKUP, 2);
-      } else {
-        assertConsumerLearnsOfTheRestore(sites);
-        List<String> released = withoutPositions(events(BACKUP));
-        List<String> all = withoutPositions(sites.events(EAST, sites.feed(EAST).fromOldest()));
-        assertIterableEquals(
-            released, all.subList(all.size() - 2 - released.size(), all.size() - 2));
-      }
+      assertConsumerLearnsOfTheRestore(sites);
+      List<String> released = withoutPositions(events(BACKUP));
+      List<String> all = withoutPositions(sites.events(EAST, sites.feed(EAST).fromOldest()));
+      assertIterableEquals(released, all.subList(all.size() - 2 - released.size(), all.size() - 2));
     }
   }
 

@@ -31,6 +31,8 @@ import java.util.function.Supplier;
  * Thread: any.
  */
 public final class GroupCalls {
+  private static final int FORMAT_WITH_CLAIMS = 9;
+
   private final Group group;
   private final FeedState feed;
   private final MachineFeed machine;
@@ -69,9 +71,22 @@ public final class GroupCalls {
     return call(group, calls -> calls.serve(call, history));
   }
 
-  /** Returns the history in which a consumer has got its position; 0 if it is unknown. */
-  public static CompletableFuture<Long> historyOf(Group group, String consumer) {
-    return call(group, calls -> calls.read(() -> calls.feed.historyOf(consumer)));
+  /** Reads {@link FeedState#rowOf}. */
+  public static CompletableFuture<ConsumerPosition> rowOf(Group group, String consumer) {
+    return call(group, calls -> calls.read(() -> calls.feed.rowOf(consumer)));
+  }
+
+  /** Returns the answer to a consumer whose data may be from another history. Rule O12. */
+  public static CompletableFuture<FeedAnswer> historyChanged(String change) {
+    return CompletableFuture.completedFuture(
+        FeedAnswer.newBuilder()
+            .setHistoryChanged(
+                "the group was "
+                    + change
+                    + ", and the consumer has not committed a position since then. Discard the data"
+                    + " from the group, read its state again, and commit the position of that"
+                    + " answer")
+            .build());
   }
 
   /** Fails with {@link Status#CONFLICT} if a consumer belongs to another key of shards. */
@@ -100,10 +115,12 @@ public final class GroupCalls {
   private CompletableFuture<FeedAnswer> serve(FeedCall call, long history) {
     return switch (call.getCallCase()) {
       case STATUS -> read(() -> FeedCodec.write(feed.status()));
-      case REGISTER -> register(checkName(call.getRegister()), history, call.getOwner());
+      case REGISTER -> register(rowFor(call, call.getRegister(), history).build());
       case COMMIT ->
           commit(
-              call.getCommit().toBuilder().setHistory(history).setOwner(call.getOwner()).build());
+              rowFor(call, call.getCommit().getName(), history)
+                  .setPosition(call.getCommit().getPosition())
+                  .build());
       case REMOVE ->
           change(
               FeedStep.newBuilder().setRemove(checkName(call.getRemove())),
@@ -153,22 +170,43 @@ public final class GroupCalls {
     return Catalog.checkName("the name of a consumer", consumer);
   }
 
-  private CompletableFuture<FeedAnswer> register(String name, long history, long owner) {
-    return read(() ->
-            feed.consumer(name) != null
-                && (history == 0 || feed.historyOf(name) != 0)
-                && (owner == 0 || feed.ownerOf(name) != 0))
-        .thenCompose(exists -> {
-          ConsumerPosition.Builder first =
-              ConsumerPosition.newBuilder().setName(name).setHistory(history).setOwner(owner);
-          return exists
-              ? CompletableFuture.completedFuture(consumer(name, owner))
-              : change(FeedStep.newBuilder().setRegister(first), () -> consumer(name, owner));
-        });
+  private ConsumerPosition.Builder rowFor(FeedCall call, String name, long history) {
+    ConsumerPosition.Builder row =
+        ConsumerPosition.newBuilder()
+            .setName(checkName(name))
+            .setHistory(history)
+            .setOwner(call.getOwner());
+    return call.getClaim().getSubscriber() != 0 && group.finalizedFormat() >= FORMAT_WITH_CLAIMS
+        ? row.setClaim(call.getClaim())
+        : row;
+  }
+
+  private CompletableFuture<FeedAnswer> register(ConsumerPosition first) {
+    return read(() -> feed.rowOf(first.getName()))
+        .thenCompose(stored ->
+            stored.hasPosition()
+                    && (first.getHistory() == 0 || stored.getHistory() != 0)
+                    && (first.getOwner() == 0 || stored.getOwner() != 0)
+                    && !first.hasClaim()
+                ? CompletableFuture.completedFuture(consumer(first))
+                : store(numbered(first, stored)));
+  }
+
+  /** The number is fixed before the proposal, so that a late attempt replaces no newer claim. */
+  private ConsumerPosition numbered(ConsumerPosition first, ConsumerPosition stored) {
+    if (!first.hasClaim() || first.getClaim().getSince() != 0) {
+      return first;
+    }
+    long since = Math.max(stored.getClaim().getSince() + 1, group.clock().wallMillis());
+    return first.toBuilder().setClaim(first.getClaim().toBuilder().setSince(since)).build();
+  }
+
+  private CompletableFuture<FeedAnswer> store(ConsumerPosition first) {
+    return change(FeedStep.newBuilder().setRegister(first), () -> consumer(first));
   }
 
   private CompletableFuture<FeedAnswer> commit(ConsumerPosition next) {
-    String name = checkName(next.getName());
+    String name = next.getName();
     FeedPosition position =
         new FeedPosition(next.getPosition().getNumber(), next.getPosition().getChecksum());
     if (probe(next.getPosition()) == EventCursor.Stop.HISTORY_CHANGED) {
@@ -179,10 +217,11 @@ public final class GroupCalls {
         () -> {
           requireOwner(name, next.getOwner());
           EventPosition stored = feed.consumer(name);
-          if (position.number() > (stored == null ? feed.events().newest() : stored).getNumber()) {
+          if (position.number() > (stored == null ? feed.events().newest() : stored).getNumber()
+              && !feed.isReplaced(name, next.getClaim())) {
             throw foreign(position);
           }
-          return consumer(name, next.getOwner());
+          return consumer(next);
         });
   }
 
@@ -225,19 +264,27 @@ public final class GroupCalls {
     }
   }
 
-  private FeedAnswer consumer(String name, long owner) {
-    requireOwner(name, owner);
-    EventPosition position = feed.consumer(name);
-    if (position == null) {
+  /** Returns the answer to a step that has been executed. */
+  private FeedAnswer consumer(ConsumerPosition asked) {
+    String name = asked.getName();
+    requireOwner(name, asked.getOwner());
+    ConsumerPosition stored = feed.rowOf(name);
+    if (!stored.hasPosition()) {
       throw new NodeException(
           Status.CONFLICT,
           String.format(
               "the consumer \"%s\" was just removed, or group %s has %s others. Remove unused ones",
               name, group.readOnly().label(), GroupFeed.MAX_CONSUMERS));
     }
-    return FeedAnswer.newBuilder()
-        .addConsumers(ConsumerPosition.newBuilder().setName(name).setPosition(position))
-        .build();
+    if (feed.isReplaced(name, asked.getClaim())) {
+      return FeedAnswer.newBuilder().setIsReplaced(true).build();
+    }
+    ConsumerPosition.Builder row =
+        ConsumerPosition.newBuilder().setName(name).setPosition(stored.getPosition());
+    if (asked.hasClaim()) {
+      row.setClaim(asked.getClaim().toBuilder().setSince(stored.getClaim().getSince()));
+    }
+    return FeedAnswer.newBuilder().addConsumers(row).build();
   }
 
   private CompletableFuture<FeedAnswer> change(FeedStep.Builder step, Supplier<FeedAnswer> answer) {

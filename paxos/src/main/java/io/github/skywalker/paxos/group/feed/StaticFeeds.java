@@ -12,6 +12,7 @@ import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Watches;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.FeedCall;
@@ -42,7 +43,7 @@ public final class StaticFeeds implements Destinations<Integer>, Requester {
         new WatchServer(
             resources,
             (watch, from) -> WatchedGroups.Place.ofStatic(groups.apply(watch.getGroup())));
-    this.watches = new Watches<>(loop, resources.clock(), this, 0);
+    this.watches = new Watches<>(loop, resources.clock(), this, resources.world().seed());
   }
 
   /** Returns the feeds of a node. Thread: any. */
@@ -76,10 +77,26 @@ public final class StaticFeeds implements Destinations<Integer>, Requester {
       }
       Executor callbacks = resources.loops().callbacks();
       return CallbackFuture.following(
-          GroupCalls.serve(group, call.build(), 0)
-              .whenCompleteAsync((answer, failure) -> {}, callbacks),
+          serve(group, call.build()).whenCompleteAsync((answer, failure) -> {}, callbacks),
           callbacks);
     };
+  }
+
+  /** The base of the fencing tokens identifies the history of a static group. Rule O12. */
+  private static CompletableFuture<FeedAnswer> serve(Group group, FeedCall call) {
+    if (!call.hasRegister() && !call.hasCommit()) {
+      return GroupCalls.serve(group, call, 0);
+    }
+    return GroupCalls.rowOf(group, call.getRegister())
+        .thenCompose(stored -> {
+          GroupView view = group.view();
+          if (group.options().useMaster() && view.master().isEmpty()) {
+            throw GroupCalls.notActive(group);
+          }
+          return call.hasRegister() && stored.getHistory() != view.tokenBase()
+              ? GroupCalls.historyChanged("restored, recovered or imported")
+              : GroupCalls.serve(group, call, view.tokenBase());
+        });
   }
 
   private static CompletableFuture<FeedAnswer> query(Group group, FeedCall call) {

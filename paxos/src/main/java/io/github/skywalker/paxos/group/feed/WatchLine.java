@@ -299,6 +299,9 @@ final class WatchLine {
     }
 
     private Result.@Nullable Builder read(Group group) {
+      if (group.applier().feed().isReplaced(wanted.getConsumer(), wanted.getClaim())) {
+        return result(Result.Kind.REPLACED, "");
+      }
       waitAt(group); // Before the read, so that no event is missed.
       Result.Builder events = Result.newBuilder().setKind(Result.Kind.EVENTS);
       EventCursor.Stop stop = cursor.read(group.applier().feed().events(), events::addEvents);

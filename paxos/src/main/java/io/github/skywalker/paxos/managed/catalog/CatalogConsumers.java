@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.managed.catalog;
 import com.google.common.collect.Iterables;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupFeed;
+import io.github.skywalker.api.LogFormat;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
@@ -34,17 +35,21 @@ public final class CatalogConsumers {
   /** Each deleted group counts once for each consumer that has not learned of it. */
   static final int MAX_UNTOLD_DELETIONS = 20_000;
 
+  private static final int FORMAT_WITH_DROPPED = 9;
+
   private record Key(String type, String name) {}
 
   private final CatalogState state;
   private final NavigableMap<Key, TypeConsumer> ofTypes =
       new ConcurrentSkipListMap<>(Comparator.comparing(Key::type).thenComparing(Key::name));
   private final NavigableMap<Integer, DeletedGroup> deleted = new ConcurrentSkipListMap<>();
+  private final DroppedDeletions dropped;
   private final int restores;
   private int untold;
 
   CatalogConsumers(CatalogState state, CatalogImage image) {
     this.state = state;
+    this.dropped = new DroppedDeletions(image.getDroppedDeletions());
     this.restores = image.getRestores();
     image.getConsumersList().forEach(this::put);
     image.getDeletedList().forEach(this::put);
@@ -52,6 +57,7 @@ public final class CatalogConsumers {
 
   void addTo(CatalogImage.Builder image) {
     image.addAllConsumers(ofTypes.values()).addAllDeleted(deleted.values()).setRestores(restores);
+    image.setDroppedDeletions(dropped.encode());
   }
 
   /** Passes the consumers on to a restored catalog, which lacks the groups after its backup. */
@@ -59,6 +65,7 @@ public final class CatalogConsumers {
     CatalogImage.Builder image =
         CatalogImage.newBuilder()
             .addAllDeleted(former.getDeletedList())
+            .setDroppedDeletions(former.getDroppedDeletions())
             .setRestores(former.getRestores() + 1);
     former
         .getConsumersList()
@@ -71,6 +78,16 @@ public final class CatalogConsumers {
   /** Returns a number that is never 0, and changes with each restore and recovery of a group. */
   public long historyOf(CatalogGroup group) {
     return (restores + 1L) << Integer.SIZE | group.getId();
+  }
+
+  /** Whether the cluster may have had groups and consumers of which the catalog has no trace. */
+  public boolean isRestored() {
+    return restores > 0;
+  }
+
+  /** Whether {@link #untoldTo} may lack a former group with this name. */
+  public boolean mayHaveDropped(String group, String consumer) {
+    return dropped.mayContain(group, consumer);
   }
 
   /** Returns a consumer of a type; null if it is unknown. */
@@ -192,6 +209,9 @@ public final class CatalogConsumers {
     while (untold > MAX_UNTOLD_DELETIONS) {
       DeletedGroup oldest = Iterables.get(deleted.values(), 0);
       oldest.getConsumersList().forEach(name -> markUnknown(oldest.getType(), name, true));
+      if (LogFormat.present() >= FORMAT_WITH_DROPPED) {
+        oldest.getConsumersList().forEach(name -> dropped.add(oldest.getName(), name));
+      }
       put(oldest.toBuilder().clearConsumers().build());
     }
   }

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -31,13 +32,21 @@ public final class NewGroups {
 
   private final ClusterView view;
   private final Clock clock;
+  private final Supplier<CompletableFuture<Void>> knownDeletions;
 
   // All guarded by `this`.
   private final List<Created> groups = new ArrayList<>();
   private final Map<Integer, CompletableFuture<Void>> unopened = new TreeMap<>();
   private boolean isStopped;
 
-  public NewGroups(ClusterView view, Clock clock) {
+  /**
+   * Creates an empty list.
+   *
+   * @param knownDeletions waits until the running nodes know the deletions that this node knows
+   */
+  public NewGroups(
+      ClusterView view, Clock clock, Supplier<CompletableFuture<Void>> knownDeletions) {
+    this.knownDeletions = knownDeletions;
     this.view = view;
     this.clock = clock;
   }
@@ -56,6 +65,11 @@ public final class NewGroups {
    */
   public CompletableFuture<Integer> opened(int id) {
     return forEachShard(id, this::awaitReplica);
+  }
+
+  /** Returns the id of a group when no message can reach a former one with its name. Rule O14. */
+  public CompletableFuture<Integer> succeeded(int id) {
+    return knownDeletions.get().thenApply(known -> id);
   }
 
   private CompletableFuture<Integer> forEachShard(int id, IntFunction<CompletableFuture<?>> wait) {

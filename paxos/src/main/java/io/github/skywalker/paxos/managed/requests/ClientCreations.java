@@ -50,6 +50,7 @@ record ClientCreations(Map<String, Integer> limits, ClusterView view, NewGroups 
         .proposals()
         .libraryPropose(command.toByteArray())
         .thenCompose(outcome -> newGroups.created(idOf(outcome)))
+        .thenCompose(newGroups::succeeded)
         .thenApply(Ints::toByteArray);
   }
 

@@ -14,6 +14,7 @@ import io.github.skywalker.paxos.managed.catalog.ShardNames;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.ConsumerChange;
+import io.github.skywalker.proto.ConsumerPosition;
 import io.github.skywalker.proto.DeletedGroup;
 import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.FeedCall;
@@ -29,10 +30,6 @@ record ConsumerRequests(ClusterView view, ClientRights rights) {
 
   private static final int PAGE_DELETIONS = 500;
 
-  private static final String REMEDY =
-      " since the consumer has committed its position. Discard the data from the group, read its"
-          + " state again, and commit the position of that answer";
-
   private CatalogConsumers consumers() {
     return view.catalog().consumers();
   }
@@ -42,21 +39,29 @@ record ConsumerRequests(ClusterView view, ClientRights rights) {
   /**
    * Executes a change, unless the catalog has it already. A client that may follow only some groups
    * does not join their type, because its consumer would hold the events of the others.
+   *
+   * <p>A restored catalog may have lost a consumer. So an unknown one joins only when it has been
+   * told of unknown deletions.
    */
   CompletableFuture<FeedAnswer> change(Requester from, ConsumerChange change, Group catalog) {
     String name = Catalog.checkName("the name of a consumer", change.getConsumer());
-    if (!change.hasJoin()) {
+    boolean followsAll = rights.allow(from, Action.SUBSCRIBE, ClientPolicy.ALL_GROUPS);
+    String told = change.getTold().getType();
+    if (followsAll && !told.isEmpty() && consumers().find(told, name) == null) {
+      ConsumerChange join =
+          change.toBuilder().setJoin(Catalog.checkName("the type of a group", told)).build();
+      return propose(join, catalog).thenApply(done -> FeedAnswer.getDefaultInstance());
+    } else if (!change.hasJoin()) {
       return propose(change, catalog)
           .thenCompose(done -> forgetFormerShards(change, catalog))
           .thenApply(done -> FeedAnswer.getDefaultInstance());
     }
     String type = Catalog.checkName("the type of a group", change.getJoin());
-    boolean followsAll = rights.allow(from, Action.SUBSCRIBE, ClientPolicy.ALL_GROUPS);
     return catalog
         .reads()
         .libraryBarrier(null)
         .thenCompose(current ->
-            followsAll && consumers().find(type, name) == null
+            followsAll && consumers().find(type, name) == null && !consumers().isRestored()
                 ? propose(change, catalog)
                 : CompletableFuture.completedFuture(null))
         .thenApply(known -> missed(from, type, name, followsAll));
@@ -99,7 +104,11 @@ record ConsumerRequests(ClusterView view, ClientRights rights) {
         .forEach(group -> answer.addGroupsBuilder().setId(group.getId()).setName(group.getName()));
     TypeConsumer consumer = consumers().find(type, name);
     return answer
-        .setHasUnknownDeletions(followsAll && consumer != null && consumer.getHasUnknownDeletions())
+        .setHasUnknownDeletions(
+            followsAll
+                && (consumer == null
+                    ? consumers().isRestored()
+                    : consumer.getHasUnknownDeletions()))
         .build();
   }
 
@@ -116,7 +125,7 @@ record ConsumerRequests(ClusterView view, ClientRights rights) {
   private CompletableFuture<FeedAnswer> serveChecked(FeedCall call, CatalogGroup row, Group group) {
     long history = consumers().historyOf(row);
     if (call.hasRegister() && call.getCheck() != FeedCall.Check.NOTHING) {
-      return GroupCalls.historyOf(group, call.getRegister())
+      return GroupCalls.rowOf(group, call.getRegister())
           .thenCompose(stored -> register(call, row, group, stored));
     }
     // The catalog comes first. Otherwise its failure would leave a consumer without its position.
@@ -135,25 +144,41 @@ record ConsumerRequests(ClusterView view, ClientRights rights) {
   }
 
   private CompletableFuture<FeedAnswer> register(
-      FeedCall call, CatalogGroup row, Group group, long stored) {
+      FeedCall call, CatalogGroup row, Group group, ConsumerPosition stored) {
     String name = call.getRegister();
     long history = consumers().historyOf(row);
     boolean hadName =
         call.getCheck() == FeedCall.Check.HISTORY_AND_NAME
             && consumers().untoldTo(name).anyMatch(each -> each.getName().equals(row.getName()));
-    boolean isEarlier =
-        stored == 0 ? row.getEarlierConsumersList().contains(name) : stored != history;
     boolean hadShards =
         call.getCheck() == FeedCall.Check.HISTORY_AND_NAME && !formerShards(row, name).isEmpty();
-    if (isEarlier || (stored == 0 && (hadName || hadShards))) {
-      String change = isEarlier ? "restored or recovered" : "deleted and created again";
+    boolean asksForName =
+        call.getCheck() == FeedCall.Check.HISTORY_AND_NAME || call.getAsksForNamesake();
+    boolean mayHaveHadName = asksForName && consumers().mayHaveDropped(row.getName(), name);
+    if (hasOtherHistory(row, group, name, stored.getHistory())) {
+      return GroupCalls.historyChanged("restored or recovered");
+    } else if (stored.getHistory() == 0 && (hadName || hadShards || mayHaveHadName)) {
+      return GroupCalls.historyChanged("deleted and created again");
+    } else if (call.getAsksForNamesake() && !stored.hasPosition() && consumers().isRestored()) {
       return CompletableFuture.completedFuture(
-          FeedAnswer.newBuilder().setHistoryChanged("the group was " + change + REMEDY).build());
+          FeedAnswer.newBuilder().setMayHaveNamesake(true).build());
     }
     // Groups serve without the catalog. A later commit attaches the consumer then.
     boolean mustAttach = (hadName || !row.getConsumersList().contains(name)) && reachesCatalog();
     return GroupCalls.serve(group, call, history)
         .thenApply(answer -> answer.toBuilder().setNeedsCatalog(mustAttach).build());
+  }
+
+  /** A restore or a recovery may also have lost the consumer itself. */
+  private boolean hasOtherHistory(CatalogGroup row, Group group, String consumer, long stored) {
+    boolean isInherited =
+        row.getRestoredUpTo() > 0
+            || row.getRecoveriesCount() > 0
+            || row.getEarlierConsumersList().contains(consumer);
+    if (stored == 0 || stored == group.view().tokenBase()) { // The latter was a static group.
+      return isInherited;
+    }
+    return stored != consumers().historyOf(row);
   }
 
   /** Returns the deleted shards with another number of which a consumer has not learned. */

@@ -34,6 +34,11 @@ public final class CheckedListener implements FeedListener {
       return false;
     }
 
+    /** Whether a newer subscription may have the same consumer. Rule O18. */
+    default boolean mayBeReplaced() {
+      return false;
+    }
+
     /** Called for each position that the subscription reports. */
     default void reached(String group, FeedPosition position) {}
   }
@@ -142,6 +147,7 @@ public final class CheckedListener implements FeedListener {
         switch (end.reason()) {
           case FELL_BEHIND -> isBehind || bookings.names().isDeleted(group);
           case NO_GROUP, HISTORY_CHANGED -> bookings.names().isDeleted(group);
+          case REPLACED -> terms.mayBeReplaced();
           case REFUSED, CLOSED -> false;
         };
     if (!isTrue) {

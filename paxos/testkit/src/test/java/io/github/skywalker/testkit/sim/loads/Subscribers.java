@@ -56,7 +56,11 @@ public final class Subscribers {
    * @param group the name of its group; null if it follows the type
    */
   private record Running(
-      Home home, @Nullable String group, CheckedListener listener, FeedSubscription subscription) {}
+      Home home,
+      @Nullable String group,
+      CheckedListener listener,
+      FeedSubscription subscription,
+      boolean isConsumer) {}
 
   /** A mirror of the type. */
   private record Mirroring(Home home, CheckedMirror mirror, FeedSubscription subscription) {}
@@ -73,6 +77,9 @@ public final class Subscribers {
 
   /** A recent position that any subscriber has got in each group. */
   private final Map<String, FeedPosition> seen = new TreeMap<>();
+
+  /** All subscriptions that the consumer has had. */
+  private final List<OfConsumer> ofConsumer = new ArrayList<>();
 
   /* The highest numbers in the commits of the consumer, by group. */
   private final Map<String, Long> requested = new HashMap<>();
@@ -227,8 +234,32 @@ public final class Subscribers {
     private final Map<String, Long> committedBefore = Map.copyOf(committed);
     private boolean isCommitting;
 
+    /** The only group of the subscription; null if it follows the type. */
+    private @Nullable String only;
+
+    private boolean hasStarted;
+    private boolean hasRival;
+
     OfConsumer(Home home) {
       this.home = home;
+    }
+
+    /** A subscription that has started never replaces a later one. */
+    void begin(@Nullable String group, FeedSubscription subscription) {
+      only = group;
+      for (OfConsumer earlier : ofConsumer) {
+        if (only == null || earlier.only == null || only.equals(earlier.only)) {
+          earlier.hasRival = true;
+          hasRival |= !earlier.hasStarted;
+        }
+      }
+      ofConsumer.add(this);
+      var _ = subscription.started().thenRun(() -> hasStarted = true);
+    }
+
+    @Override
+    public boolean mayBeReplaced() {
+      return hasRival;
     }
 
     @Override
@@ -292,7 +323,10 @@ public final class Subscribers {
     Executor executor = executorOn(home, random);
     FeedSubscription subscription =
         feed.withPrefix(prefix.getBytes(UTF_8)).deliverOn(executor).listen(listener);
-    running.add(new Running(home, group, listener, subscription));
+    running.add(new Running(home, group, listener, subscription, terms instanceof OfConsumer));
+    if (terms instanceof OfConsumer consumer) {
+      consumer.begin(group, subscription);
+    }
     var _ =
         subscription
             .ended()
@@ -408,6 +442,16 @@ public final class Subscribers {
             && (each.group == null || group.name.equals(each.group))) {
           return due + " for " + each.listener + ", which is at " + each.listener.positions();
         }
+      }
+    }
+    for (CatalogOperator.Created group : operator.groups()) {
+      List<CheckedListener> rivals =
+          running.stream()
+              .filter(each -> each.isConsumer && each.listener.positions().containsKey(group.name))
+              .map(Running::listener)
+              .toList();
+      if (rivals.size() > 1 && !group.isDeleted) {
+        return "the end of all but one of " + rivals;
       }
     }
     return missingInMirror();

@@ -188,7 +188,8 @@ final class FeedsRun {
     } else {
       recover(name);
     }
-    expectNewHistory(name);
+    expectNewHistory(name, ABSENT_CONSUMER);
+    expectNewHistory(name, "a consumer that the group has lost");
   }
 
   private GroupFeed feedOf(String name) {
@@ -196,11 +197,11 @@ final class FeedsRun {
   }
 
   /** A consumer that was down cannot know whether it has seen lost events. Rule O12. */
-  private void expectNewHistory(String name) {
+  private void expectNewHistory(String name, String consumer) {
     CompletableFuture<FeedException.Reason> reason = new CompletableFuture<>();
     FeedSubscription subscription =
         feedOf(name)
-            .forConsumer(ABSENT_CONSUMER)
+            .forConsumer(consumer)
             .deliverOn(task -> script.fabric.scheduler().after(0, task))
             .listen(event -> {});
     var _ =
