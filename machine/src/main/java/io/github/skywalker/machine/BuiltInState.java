@@ -50,6 +50,7 @@ public final class BuiltInState {
   private long executedUpTo;
   private long time;
   private long tokenBase;
+  private boolean lacksFeed;
   private MachineVersions versions = MachineVersions.NONE;
 
   /** Creates the state before the first instance. */
@@ -101,7 +102,8 @@ public final class BuiltInState {
         origins.rows(),
         time,
         versions,
-        tokenBase);
+        tokenBase,
+        lacksFeed);
   }
 
   /**
@@ -146,6 +148,7 @@ public final class BuiltInState {
     executedUpTo = image.instance();
     time = image.time();
     tokenBase = image.tokenBase();
+    lacksFeed = image.lacksFeed();
     versions = image.versions();
     origins.restore(image.origins());
   }
@@ -186,6 +189,7 @@ public final class BuiltInState {
     switch (value.kind()) {
       case BATCH -> {
         time = Math.max(time, value.time());
+        lacksFeed = value.marks().lacksFeed();
         return judge(value.entries());
       }
       case CHANGE -> change(instance, value.change());

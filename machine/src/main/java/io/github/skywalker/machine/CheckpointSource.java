@@ -25,6 +25,11 @@ public interface CheckpointSource {
     return MachineVersions.NONE;
   }
 
+  /** Returns {@link GroupImage#lacksFeed} at the instance of the checkpoint. */
+  default boolean lacksFeed() throws IOException {
+    return false;
+  }
+
   /** Records on disk that the machines begin to load the checkpoint. */
   void begin() throws IOException;
 

@@ -156,6 +156,7 @@ public final class CommandPipeline {
       Skips skips,
       ValueOutputs large)
       throws ExecutionFailedException {
+    feed.checkOrigin(value);
     long time = Timestamp.millis(timestamp);
     isFormat9 = value.marks().isFormat9();
     if (Timestamp.era(timestamp) != era) {

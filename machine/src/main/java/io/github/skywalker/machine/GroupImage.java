@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param time the {@link Timestamp} of the group; 0 if it has none
  * @param versions the versions that the machines have reached
  * @param tokenBase see {@link BuiltInState#tokenBase}
+ * @param lacksFeed the {@link Marks#lacksFeed mark} of the last batch
  */
 public record GroupImage(
     long instance,
@@ -39,7 +40,8 @@ public record GroupImage(
     SortedMap<Integer, OriginTable.Row> origins,
     long time,
     MachineVersions versions,
-    long tokenBase) {
+    long tokenBase,
+    boolean lacksFeed) {
 
   private static final byte FORMAT = 1;
 
@@ -51,6 +53,9 @@ public record GroupImage(
 
   /** The format of a state with a base for tokens. */
   private static final byte FORMAT_WITH_BASE = 4;
+
+  /** Like {@link #FORMAT_WITH_BASE}, for a group without a feed. */
+  private static final byte FORMAT_WITHOUT_FEED = 5;
 
   /**
    * Copies {@code origins}, and checks that the components are consistent.
@@ -84,7 +89,7 @@ public record GroupImage(
   public static GroupImage ofFounders(
       long instance, Membership founding, long time, MachineVersions versions) {
     return new GroupImage(
-        instance, founding, founding, null, Ballot.ZERO, new TreeMap<>(), time, versions, 0);
+        instance, founding, founding, null, Ballot.ZERO, new TreeMap<>(), time, versions, 0, false);
   }
 
   /** Encodes the state for {@link #decode}. Equal states have equal bytes. */
@@ -130,7 +135,9 @@ public record GroupImage(
 
   /** Returns the oldest format that can hold this state. */
   private byte format() {
-    if (tokenBase != 0) {
+    if (lacksFeed) {
+      return FORMAT_WITHOUT_FEED;
+    } else if (tokenBase != 0) {
       return FORMAT_WITH_BASE;
     } else if (!versions.isNone()) {
       return FORMAT_WITH_VERSIONS;
@@ -165,12 +172,12 @@ public record GroupImage(
   public static GroupImage decode(byte[] bytes) throws MalformedValueException {
     try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
       byte format = in.readByte();
-      if (format < FORMAT || format > FORMAT_WITH_BASE) {
+      if (format < FORMAT || format > FORMAT_WITHOUT_FEED) {
         throw new MalformedValueException(
             "group state has format "
                 + format
                 + ", but this version reads only formats up to "
-                + FORMAT_WITH_BASE);
+                + FORMAT_WITHOUT_FEED);
       }
       long time = format >= FORMAT_WITH_TIME ? in.readLong() : 0;
       MachineVersions versions =
@@ -209,7 +216,8 @@ public record GroupImage(
               origins,
               time,
               versions,
-              tokenBase);
+              tokenBase,
+              format == FORMAT_WITHOUT_FEED);
       if (!Arrays.equals(image.encode(), bytes)) { // For example, a member is repeated.
         throw new MalformedValueException("group state differs from the encoding of its content");
       }

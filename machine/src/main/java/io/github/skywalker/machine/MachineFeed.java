@@ -72,6 +72,9 @@ public final class MachineFeed {
   /** The last instance that may have changed the machine. */
   private long lastCall;
 
+  /** Whether the log or a checkpoint has shown that the group has had this feed. Rule O19. */
+  private boolean isProven;
+
   private volatile boolean isActive;
   private Effects effects = Effects.NONE;
 
@@ -162,6 +165,35 @@ public final class MachineFeed {
     return resumedAt > 0 && value <= resumedAt;
   }
 
+  /**
+   * Throws if the feed was added without a version. A group that has had the feed continues,
+   * because a rollout may be removing it. Rule O19.
+   */
+  void checkOrigin(Value value) throws ExecutionFailedException {
+    if (!isInDoubt()
+        || !value.marks().isFormat9()
+        || value.entries().stream().noneMatch(entry -> entry.targetMachine() == id)) {
+      return;
+    } else if (value.marks().lacksFeed()) {
+      throw addedWithoutVersion();
+    }
+    isProven = true;
+  }
+
+  private boolean isInDoubt() {
+    return machine != null && options.sinceVersion() == 0 && !isProven;
+  }
+
+  private ExecutionFailedException addedWithoutVersion() {
+    return new ExecutionFailedException(
+        "machine "
+            + id
+            + " has a feed on this node, but the group has executed its commands without one, so"
+            + " the replicas would get different events. Raise StateMachine.version, set"
+            + " FeedOptions.withSinceVersion to that version, and start the node again",
+        null);
+  }
+
   /** Begins a value. */
   void begin(long value, long millis, ExecutedVersions versions, Marks marks)
       throws ExecutionFailedException {
@@ -221,6 +253,10 @@ public final class MachineFeed {
     resumedAt = 0;
     instance = at;
     checkpoint.restoreFeed(state);
+    isProven = isProven || (isInDoubt() && !state.isEmpty());
+    if (isInDoubt() && checkpoint.isUsed(id) && checkpoint.lacksFeed()) {
+      throw addedWithoutVersion();
+    }
     if (machine != null) {
       hasStoredState &= !checkpoint.contains(id);
       lastCall = checkpoint.contains(id) ? at : lastCall;

@@ -47,6 +47,9 @@ final class ValueCodec {
   /** The bit in the first byte of a batch for {@link Marks#isFormat9}. */
   private static final int FORMAT_9 = 0x40;
 
+  /** The bit in that byte for {@link Marks#lacksFeed}. */
+  private static final int LACKS_FEED = 0x20;
+
   private static final int DISK_FULL = 1;
   private static final int ALL_TARGETS_FULL = 2;
 
@@ -79,13 +82,14 @@ final class ValueCodec {
   }
 
   private static int formatOf(byte[] value) {
-    return value[0] & ~FORMAT_9;
+    return value[0] & ~(FORMAT_9 | LACKS_FEED);
   }
 
   private static Marks getMarks(byte[] value, ByteReader in) {
     boolean isFormat9 = (value[0] & FORMAT_9) != 0;
+    boolean lacksFeed = (value[0] & LACKS_FEED) != 0;
     if (formatOf(value) != FORMAT_WITH_MARKS) {
-      return new Marks(false, FullTargets.NONE, isFormat9);
+      return new Marks(false, FullTargets.NONE, isFormat9, lacksFeed);
     }
     int flags = getInt(in);
     if ((flags & ~(DISK_FULL | ALL_TARGETS_FULL)) != 0) {
@@ -98,7 +102,8 @@ final class ValueCodec {
     return new Marks(
         (flags & DISK_FULL) != 0,
         new FullTargets((flags & ALL_TARGETS_FULL) != 0, targets),
-        isFormat9);
+        isFormat9,
+        lacksFeed);
   }
 
   private static void putMarks(ByteWriter out, Marks marks) {
@@ -132,7 +137,8 @@ final class ValueCodec {
     byte[] bytes = new byte[size];
     ByteWriter out = new ByteWriter(bytes);
     byte format = isExtended ? FORMAT_WITH_TIME : FORMAT;
-    out.put((byte) ((isMarked ? FORMAT_WITH_MARKS : format) | (marks.isFormat9() ? FORMAT_9 : 0)));
+    int bits = (marks.isFormat9() ? FORMAT_9 : 0) | (marks.lacksFeed() ? LACKS_FEED : 0);
+    out.put((byte) ((isMarked ? FORMAT_WITH_MARKS : format) | bits));
     out.put(Value.Kind.BATCH.code());
     if (isMarked) {
       putMarks(out, marks);
@@ -266,7 +272,7 @@ final class ValueCodec {
   static Value decode(byte[] bytes) throws MalformedValueException {
     ByteReader in = new ByteReader(bytes, 0);
     try {
-      int format = in.get() & ~FORMAT_9;
+      int format = in.get() & ~(FORMAT_9 | LACKS_FEED);
       if (format < FORMAT || format > FORMAT_WITH_MARKS) {
         throw new MalformedValueException(
             "value has format "

@@ -593,7 +593,8 @@ class ApplierTest {
             new TreeMap<>(Map.of(1, new OriginTable.Row(1, 20))),
             0,
             MachineVersions.NONE,
-            0));
+            0,
+            false));
     applier.queue().restore(20, 0, source, true);
     for (int i = 21; i <= 40; i++) {
       decide(later, new Entry(1, 1, i, MACHINE, 0, new byte[100], 0, 100));

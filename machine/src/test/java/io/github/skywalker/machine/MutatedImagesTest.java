@@ -33,7 +33,8 @@ class MutatedImagesTest {
           new TreeMap<>(),
           0,
           MachineVersions.NONE,
-          0);
+          0,
+          false);
 
   private static GroupImage old() {
     TreeMap<Integer, OriginTable.Row> origins = new TreeMap<>();
@@ -50,7 +51,8 @@ class MutatedImagesTest {
         origins,
         1_800_000_000_000L,
         MachineVersions.NONE,
-        0);
+        0,
+        false);
   }
 
   @Test

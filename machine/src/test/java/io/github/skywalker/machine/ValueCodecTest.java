@@ -200,10 +200,11 @@ class ValueCodecTest {
       for (Marks marks :
           List.of(
               Marks.NONE,
-              new Marks(true, FullTargets.NONE, false),
-              new Marks(false, FullTargets.NONE, true),
-              new Marks(false, FullTargets.ALL, false),
-              new Marks(true, FullTargets.of(List.of("a", "b")), true))) {
+              new Marks(true, FullTargets.NONE, false, false),
+              new Marks(false, FullTargets.NONE, true, false),
+              new Marks(false, FullTargets.NONE, true, true),
+              new Marks(false, FullTargets.ALL, false, false),
+              new Marks(true, FullTargets.of(List.of("a", "b")), true, false))) {
         Value read = Value.ofValid(Value.decode(Value.batch(entries, time, marks).bytes()).bytes());
         assertEquals(marks, read.marks());
         assertEquals(time, read.time());

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Feed;
 import io.github.skywalker.api.FeedEvent;
@@ -252,6 +253,29 @@ final class ConsumerTest {
     cluster.create("a", "new");
     catchUp(cluster.ofGroup("a"), new Indexer());
     catchUp(cluster.ofGroup("a"), new Indexer()); // A second deletion would discard "new".
+  }
+
+  @Test
+  @Tag("extended")
+  void aConsumerLearnsOfANewGroupWhenTheCatalogHasDroppedTheDeletion() throws Exception {
+    cluster.create("a", "former");
+    catchUp(cluster.ofGroup("a"), new Indexer());
+    cluster.delete("a");
+    for (int i = 0; i < GroupFeed.MAX_CONSUMERS; i++) {
+      try (FeedSubscription absent =
+          cluster.client.feeds().type(EchoMachine.TYPE).forConsumer("c" + i).listen(_ -> {})) {
+        absent.started().get(30, SECONDS);
+      }
+    }
+    cluster.nodes.node(0).shards("many").create(EchoMachine.TYPE, 200, 1).join();
+    cluster.nodes.catalog(0).deleteShards("many").join(); // 20,000 deletions for these consumers.
+    var _ = cluster.nodes.node(0).control().local().checkpoint(Catalog.GROUP).join();
+    cluster.restart(0);
+
+    cluster.create("a", "new");
+    Feed ofNode = cluster.nodes.node(0).feeds().group("a");
+    assertEquals(Reason.HISTORY_CHANGED, errorOf(ofNode).reason());
+    catchUp(cluster.ofGroup("a"), new Reloader("a"));
   }
 
   @Test

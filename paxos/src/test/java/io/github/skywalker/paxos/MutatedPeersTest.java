@@ -164,7 +164,8 @@ final class MutatedPeersTest {
                         new TreeMap<>(Map.of(2, new OriginTable.Row(1_000, 1))),
                         0,
                         MachineVersions.NONE,
-                        0)
+                        0,
+                        false)
                     .encode(),
                 List.of(new CheckpointManifest.Item("machine-1001/executed", 18, crc(file))))
             .encode();

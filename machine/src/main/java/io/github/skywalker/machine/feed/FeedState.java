@@ -119,6 +119,15 @@ public final class FeedState {
     return tables != EMPTY;
   }
 
+  /** Whether the replica has never had an event, and has no consumers or messages. */
+  public boolean isEmpty() {
+    try (HeldMessages messages = messages()) {
+      return tables.events.newest().getNumber() == 0
+          && tables.consumers.isEmpty()
+          && messages.isEmpty();
+    }
+  }
+
   /** Returns the size of the kept events. */
   public long eventBytes() {
     return tables.events.bytes();

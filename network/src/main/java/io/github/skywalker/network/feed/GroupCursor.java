@@ -81,9 +81,7 @@ final class GroupCursor {
     if (pages != null) {
       pages.cancel();
     }
-    if (reader.consumer instanceof NamedConsumer consumer) {
-      claimed.forEach(each -> reader.feeds.claims.remove(each, consumer));
-    }
+    claimed.forEach(each -> reader.feeds.claims.remove(each, requireNonNull(reader.consumer)));
   }
 
   /** Asks for no events until the next {@link #await}. */
@@ -352,7 +350,8 @@ final class GroupCursor {
 
   /** Lets the watches and the commits of a named consumer carry its claim. Rule O18. */
   private void claim(FeedAnswer registered) {
-    if (reader.consumer instanceof NamedConsumer consumer && registered.getConsumersCount() > 0) {
+    NamedConsumer consumer = reader.consumer;
+    if (consumer != null && registered.getConsumersCount() > 0) {
       watch.setConsumer(consumer.name).setClaim(consumer.claimIn(registered));
       claimed = List.of(GroupKey.of(name), GroupKey.of(watch.getGroup()));
       claimed.forEach(each -> reader.feeds.claims.put(each, consumer, watch.getClaim()));

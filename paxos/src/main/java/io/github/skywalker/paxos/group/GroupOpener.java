@@ -20,6 +20,7 @@ import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.protocol.life.DisputeState;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.protocol.life.StateFault;
+import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.paxos.runtime.NodeStorage;
 import io.github.skywalker.paxos.runtime.ReplicaMachines;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
@@ -295,7 +296,9 @@ public final class GroupOpener {
         group.id(),
         group.useMaster() && group.fastFailover(),
         originBoot,
-        storage.directory().finalizedFormat() >= FORMAT_WITH_TOKEN_BASE);
+        storage.directory().finalizedFormat() >= FORMAT_WITH_TOKEN_BASE,
+        !NoMachine.isIn(group)
+            && group.machines().stream().allMatch(each -> each.feedOptions().isEmpty()));
   }
 
   private Membership founding(LogRecordCodec.@Nullable State state) throws IOException {

@@ -38,7 +38,16 @@ final class BadBackupTest {
   private static final Membership FOUNDING = Membership.founding(List.of(MEMBER));
   private static final GroupImage IMAGE =
       new GroupImage(
-          5, FOUNDING, FOUNDING, null, Ballot.ZERO, new TreeMap<>(), 0, MachineVersions.NONE, 0);
+          5,
+          FOUNDING,
+          FOUNDING,
+          null,
+          Ballot.ZERO,
+          new TreeMap<>(),
+          0,
+          MachineVersions.NONE,
+          0,
+          false);
 
   @TempDir Path directory;
   private Path backup;

@@ -119,6 +119,7 @@ public final class Plain {
         0,
         false,
         boot,
+        false,
         false);
   }
 

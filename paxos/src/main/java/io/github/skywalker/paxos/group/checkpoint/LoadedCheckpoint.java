@@ -72,8 +72,17 @@ final class LoadedCheckpoint implements CheckpointSource {
 
   @Override
   public MachineVersions versions() throws IOException {
+    return image().versions();
+  }
+
+  @Override
+  public boolean lacksFeed() throws IOException {
+    return image().lacksFeed();
+  }
+
+  private GroupImage image() throws IOException {
     try {
-      return GroupImage.decode(checkpoints.manifest(instance).state()).versions();
+      return GroupImage.decode(checkpoints.manifest(instance).state());
     } catch (MalformedValueException malformed) {
       throw new IOException("its manifest is malformed: " + malformed.getMessage(), malformed);
     }

@@ -344,7 +344,8 @@ public final class ImportSteps {
             new TreeMap<>(),
             0,
             MachineVersions.of(chosen.getVersionsMap()),
-            0);
+            0,
+            false);
     return CompletableFuture.runAsync(
         () -> {
           GroupCheckpoints kept = Objects.requireNonNull(group.checkpoints());

@@ -43,6 +43,7 @@ final class Phase2 {
   private final Requests requests;
   private final GroupTime time;
   private final Shortages shortages;
+  private final boolean lacksFeed;
   private final StepOutput out;
   private final Window window;
   private final RetryTimer retry;
@@ -109,6 +110,7 @@ final class Phase2 {
     this.requests = requests;
     this.time = replica.time();
     this.shortages = replica.shortages();
+    this.lacksFeed = replica.options().lacksFeed();
     this.out = replica.out();
     this.window = new Window(first, voters, phase1.self());
     this.retry =
@@ -197,7 +199,9 @@ final class Phase2 {
    */
   private Value markedBatch(List<Entry> entries, long now) {
     return Value.batch(
-        entries, time.give(window.next(), voters, now), shortages.marksFor(voters.nodes()));
+        entries,
+        time.give(window.next(), voters, now),
+        shortages.marksFor(voters.nodes(), lacksFeed));
   }
 
   /** Returns true once, when the wait for the leases of lower ballots is over. Rule F3. */

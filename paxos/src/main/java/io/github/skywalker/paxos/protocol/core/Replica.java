@@ -53,6 +53,7 @@ public final class Replica {
    * @param group the id of the group
    * @param fastFailover whether the grant to a master that is gone may be overridden: Rule F1
    * @param raisesTokens whether all nodes can read a master entry with a base for tokens
+   * @param lacksFeed whether the node has machines, and none of them has a feed: Rule O19
    */
   public record Options(
       int self,
@@ -68,7 +69,8 @@ public final class Replica {
       int group,
       boolean fastFailover,
       int originBoot,
-      boolean raisesTokens) {}
+      boolean raisesTokens,
+      boolean lacksFeed) {}
 
   /**
    * How many windows of chosen values stay in memory. Two are enough for a node that lags by a

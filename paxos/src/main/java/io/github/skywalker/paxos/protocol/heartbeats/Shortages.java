@@ -42,13 +42,14 @@ public final class Shortages {
   }
 
   /** Returns the marks for a new batch of a group with these members. */
-  public Marks marksFor(int[] members) {
+  public Marks marksFor(int[] members, boolean lacksFeed) {
     FullTargets full = FullTargets.NONE;
     if (!targets.isEmpty()) {
       for (int member : members) {
         full = isUp.test(member) ? full.and(fullTargets(member)) : full;
       }
     }
-    return new Marks(disks.stopGrowthOf(members), full, finalizedFormat.getAsInt() >= 9);
+    boolean isFormat9 = finalizedFormat.getAsInt() >= 9;
+    return new Marks(disks.stopGrowthOf(members), full, isFormat9, isFormat9 && lacksFeed);
   }
 }

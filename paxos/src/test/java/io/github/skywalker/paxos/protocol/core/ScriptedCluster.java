@@ -251,6 +251,7 @@ final class ScriptedCluster {
                     0,
                     fast.contains(id),
                     boot,
+                    false,
                     false),
             watcher);
     testNodes.put(id, testNode);

@@ -15,8 +15,9 @@ final class ShortagesTest {
     for (int node = 1; node <= 4; node++) {
       shortages.setFullTargets(node, FullTargets.of(List.of("t" + node)));
     }
-    assertEquals(FullTargets.of(List.of("t1", "t2")), shortages.marksFor(members).fullTargets());
+    assertEquals(
+        FullTargets.of(List.of("t1", "t2")), shortages.marksFor(members, false).fullTargets());
     shortages.setFullTargets(1, FullTargets.NONE);
-    assertEquals(FullTargets.of(List.of("t2")), shortages.marksFor(members).fullTargets());
+    assertEquals(FullTargets.of(List.of("t2")), shortages.marksFor(members, false).fullTargets());
   }
 }
