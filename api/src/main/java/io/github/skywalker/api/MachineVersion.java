@@ -13,9 +13,15 @@ import java.util.TreeMap;
  *     follower that it hears, by node id
  * @param obstacle why the group's version does not rise to the highest of these; empty if it has
  *     reached that version, or is about to
+ * @param conversion how far this replica has converted its rows to the group's version; empty if no
+ *     conversion runs
  */
 public record MachineVersion(
-    int machineId, int groupVersion, SortedMap<Integer, Integer> nodeVersions, String obstacle) {
+    int machineId,
+    int groupVersion,
+    SortedMap<Integer, Integer> nodeVersions,
+    String obstacle,
+    String conversion) {
 
   /** Copies the map. */
   public MachineVersion {

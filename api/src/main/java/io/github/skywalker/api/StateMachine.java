@@ -78,6 +78,17 @@ public interface StateMachine {
   }
 
   /**
+   * Returns the types of the commands and of the state. The group stores their description, and a
+   * release that does not fit it executes nothing. A class that only passes the calls on to another
+   * machine should pass this call on, too.
+   *
+   * <p>The types must not change. Default: empty, so that nothing is compared. Thread: any.
+   */
+  default Optional<MachineTypes> machineTypes() {
+    return Optional.empty();
+  }
+
+  /**
    * Tells the machine the version of its group, for the calls that have no {@link Execution}:
    * wake-ups, queries, checkpoints and digests. The version is 0 until the first call. The node
    * calls this method after an instance that has raised the version, and before it loads a

@@ -118,6 +118,13 @@ public final class CommandPipeline {
     return versions.of(machine);
   }
 
+  /**
+   * Returns why the machines do not fit the group's types, if that has stopped them. Thread: any.
+   */
+  public @Nullable String typeConflict() {
+    return versions.typeConflict;
+  }
+
   /** Returns the number of open sessions. */
   public int sessions() {
     return sessions.size();

@@ -1,19 +1,27 @@
 package io.github.skywalker.machine;
 
+import io.github.skywalker.api.MachineTypes;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
+import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The versions of a group at the instance that its machines have reached. It stops the machines of
- * a node that are too old. Rules U1, U4.
+ * a node that are too old, or have other types. Rules U1, U4, U9.
  *
  * <p>Thread: apply loop.
  */
 final class ExecutedVersions {
 
+  private static final int MAX_NAMED_CONFLICTS = 3;
+
   private final MachineVersions supported;
   private MachineVersions reached = MachineVersions.NONE;
+
+  /** Why the types of this release do not fit the group; null if that is not known. Thread: any. */
+  volatile @Nullable String typeConflict;
 
   /** Begins with version 0 for the machines of this node. */
   ExecutedVersions(List<StateMachine> machines) {
@@ -37,10 +45,11 @@ final class ExecutedVersions {
     return next;
   }
 
-  /** Throws if a machine of this node is older than its version in the group. */
+  /** Throws if a machine of this node is older than its version in the group, or does not fit. */
+  @SuppressWarnings("ReferenceEquality") // The versions are replaced only when they change.
   void requireSupported(MachineVersions versions, StateMachines present)
       throws ExecutionFailedException {
-    if (supported.covers(versions)) {
+    if (versions == reached) {
       return;
     }
     for (int machine : present.ids()) {
@@ -52,7 +61,36 @@ final class ExecutedVersions {
                 machine, supported.get(machine), versions.get(machine)),
             null);
       }
+      TypeDescription stored = versions.descriptions().get(machine);
+      MachineTypes own = stored == null ? null : present.get(machine).machineTypes().orElse(null);
+      if (stored != null && own != null) {
+        requireFit(machine, own, stored);
+      }
     }
+  }
+
+  private void requireFit(int machine, MachineTypes own, TypeDescription stored)
+      throws ExecutionFailedException {
+    List<String> conflicts;
+    try {
+      conflicts = own.conflictsWith(stored.text());
+    } catch (IOException | IllegalArgumentException unreadable) {
+      conflicts =
+          List.of("The stored description cannot be read: " + unreadable.getMessage() + ".");
+    }
+    if (conflicts.isEmpty()) {
+      return;
+    }
+    int named = Math.min(conflicts.size(), MAX_NAMED_CONFLICTS);
+    String conflict =
+        String.format(
+            "the types of machine %s do not fit those of the group, so this release executes"
+                + " nothing: %s%s Start the node with the former release, or with a corrected one",
+            machine,
+            String.join(" ", conflicts.subList(0, named)),
+            named == conflicts.size() ? "" : " There are " + conflicts.size() + " such changes.");
+    typeConflict = conflict;
+    throw new ExecutionFailedException(conflict, null);
   }
 
   /** Sets the versions that apply after an instance, and tells each machine of a new one. */

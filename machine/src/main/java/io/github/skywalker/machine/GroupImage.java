@@ -48,7 +48,7 @@ public record GroupImage(
   /** The format of a state with a time. */
   private static final byte FORMAT_WITH_TIME = 2;
 
-  /** The format of a state in which a machine has a version. */
+  /** The format of a state in which a machine has a version or a description. */
   private static final byte FORMAT_WITH_VERSIONS = 3;
 
   /** The format of a state with a base for tokens. */
@@ -139,7 +139,7 @@ public record GroupImage(
       return FORMAT_WITHOUT_FEED;
     } else if (tokenBase != 0) {
       return FORMAT_WITH_BASE;
-    } else if (!versions.isNone()) {
+    } else if (!versions.isEmpty()) {
       return FORMAT_WITH_VERSIONS;
     }
     return time == 0 ? FORMAT : FORMAT_WITH_TIME;

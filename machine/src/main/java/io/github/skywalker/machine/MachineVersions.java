@@ -12,23 +12,32 @@ import java.util.stream.Collectors;
  * supports. Immutable. Rule U1.
  *
  * @param byMachine the versions above 0, by machine id
+ * @param descriptions the types of the machines in these versions, as far as a group has stored
+ *     them, by machine id. Rule U9.
  */
-public record MachineVersions(SortedMap<Integer, Integer> byMachine) {
+public record MachineVersions(
+    SortedMap<Integer, Integer> byMachine, Map<Integer, TypeDescription> descriptions) {
 
   /** Version 0 for each machine. */
-  public static final MachineVersions NONE = new MachineVersions(Collections.emptySortedMap());
+  public static final MachineVersions NONE =
+      new MachineVersions(Collections.emptySortedMap(), Map.of());
 
   /** Copies the versions above 0. */
   public MachineVersions {
     SortedMap<Integer, Integer> copy = new TreeMap<>(byMachine);
     copy.values().removeIf(version -> version <= 0);
-    byMachine = Collections.unmodifiableSortedMap(copy);
+    byMachine =
+        copy.isEmpty() ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(copy);
+    descriptions =
+        descriptions.isEmpty()
+            ? Collections.emptySortedMap()
+            : Collections.unmodifiableSortedMap(new TreeMap<>(descriptions));
   }
 
   /** Returns the versions in a map of machine ids. */
   public static MachineVersions of(Map<Integer, Integer> byMachine) {
     MachineVersions versions =
-        byMachine.isEmpty() ? NONE : new MachineVersions(new TreeMap<>(byMachine));
+        byMachine.isEmpty() ? NONE : new MachineVersions(new TreeMap<>(byMachine), Map.of());
     return versions.isNone() ? NONE : versions;
   }
 
@@ -40,6 +49,11 @@ public record MachineVersions(SortedMap<Integer, Integer> byMachine) {
   /** Returns whether each machine has version 0. */
   public boolean isNone() {
     return byMachine.isEmpty();
+  }
+
+  /** Returns whether each machine has version 0, and no description. */
+  public boolean isEmpty() {
+    return isNone() && descriptions.isEmpty();
   }
 
   /** Returns whether no machine has a higher version in {@code other}. */
@@ -55,14 +69,21 @@ public record MachineVersions(SortedMap<Integer, Integer> byMachine) {
     return true;
   }
 
-  /** Returns the higher version for each machine. */
+  /** Returns the higher version for each machine, with the first description of that version. */
   public MachineVersions max(MachineVersions other) {
-    if (covers(other)) {
+    if (covers(other) && descriptions.keySet().containsAll(other.descriptions.keySet())) {
       return this;
     }
-    Map<Integer, Integer> higher = new TreeMap<>(byMachine);
+    SortedMap<Integer, Integer> higher = new TreeMap<>(byMachine);
     other.byMachine.forEach((machine, version) -> higher.merge(machine, version, Math::max));
-    return of(higher);
+    Map<Integer, TypeDescription> described = new TreeMap<>(descriptions);
+    described.keySet().removeIf(machine -> get(machine) < other.get(machine));
+    other.descriptions.forEach((machine, description) -> {
+      if (get(machine) <= other.get(machine)) {
+        described.putIfAbsent(machine, description);
+      }
+    });
+    return new MachineVersions(higher, described);
   }
 
   /** Returns the lower version for each machine. */
@@ -75,20 +96,38 @@ public record MachineVersions(SortedMap<Integer, Integer> byMachine) {
     return of(lower);
   }
 
-  /** Encodes each machine id and its version, with four bytes each. */
+  /**
+   * Encodes each machine id and its version, with four bytes each. Each description follows as the
+   * negative id, its length and its bytes.
+   */
   byte[] encode() {
-    ByteBuffer out = ByteBuffer.allocate(2 * Integer.BYTES * byMachine.size());
+    int pairs = byMachine.size() + descriptions.size();
+    int described =
+        descriptions.values().stream().mapToInt(each -> each.compressed().length()).sum();
+    ByteBuffer out = ByteBuffer.allocate(2 * Integer.BYTES * pairs + described);
     byMachine.forEach((machine, version) -> out.putInt(machine).putInt(version));
+    descriptions.forEach((machine, each) ->
+        out.putInt(-machine).putInt(each.compressed().length()).put(each.bytes()));
     return out.array();
   }
 
-  /** Reads all complete pairs that remain in a buffer. */
+  /** Reads all complete versions and descriptions that remain in a buffer. */
   static MachineVersions decode(ByteBuffer in) {
-    Map<Integer, Integer> versions = new TreeMap<>();
+    SortedMap<Integer, Integer> versions = new TreeMap<>();
+    Map<Integer, TypeDescription> described = new TreeMap<>();
     while (in.remaining() >= 2 * Integer.BYTES) {
-      versions.put(in.getInt(), in.getInt());
+      int machine = in.getInt();
+      int number = in.getInt();
+      if (machine >= 0) {
+        versions.put(machine, number);
+      } else if (number >= 0 && number <= in.remaining()) {
+        byte[] compressed = new byte[number];
+        in.get(compressed);
+        described.put(-machine, TypeDescription.ofBytes(compressed));
+      }
     }
-    return of(versions);
+    MachineVersions read = new MachineVersions(versions, described);
+    return read.isEmpty() ? NONE : read;
   }
 
   /** Returns, for example, "version 2 of machine 1001". */

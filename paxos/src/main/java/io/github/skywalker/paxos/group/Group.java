@@ -521,6 +521,11 @@ public final class Group {
     return versions;
   }
 
+  /** See {@link GroupVersions#advanceTypes}. */
+  public void advanceTypes() {
+    versions.advanceTypes(parts);
+  }
+
   public HeartbeatState heartbeats() {
     return heartbeats;
   }

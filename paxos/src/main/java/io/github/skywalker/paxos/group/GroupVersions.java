@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.group;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.MachineTypes;
 import io.github.skywalker.api.MachineVersion;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeException;
@@ -12,6 +13,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.StateMachines;
 import io.github.skywalker.machine.VersionRaise;
+import io.github.skywalker.paxos.group.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.group.checkpoint.NewMachines;
 import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
@@ -20,10 +22,12 @@ import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.NoMachine;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -35,19 +39,34 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the versions that a group has reached with those of the machines on its nodes. It
- * decides whether the versions can rise, and explains why they cannot. Rules U3, U5 to U7.
+ * decides whether the versions can rise, and explains why they cannot. Rules U3, U5 to U10.
  *
  * <p>Thread: any.
  */
 public final class GroupVersions implements ProposalCheck.VersionCheck {
+  private static final int FORMAT_WITH_TYPES = 9;
 
   /**
    * The nodes of the group at one moment.
    *
    * @param supported the versions on this node, and on the members and followers that have reported
    * @param absent the members that have not reported the group, or do not vote in it
+   * @param types the fingerprints of the types on the nodes in {@code supported}
+   * @param unchecked those of these nodes that have yet to read their state with their types
    */
-  private record Nodes(SortedMap<Integer, MachineVersions> supported, SortedSet<Integer> absent) {
+  private record Nodes(
+      SortedMap<Integer, MachineVersions> supported,
+      SortedSet<Integer> absent,
+      SortedMap<Integer, Long> types,
+      SortedSet<Integer> unchecked) {
+
+    void add(int node, VersionReport report) {
+      supported.put(node, report.supported());
+      types.put(node, report.types());
+      if (report.isUnchecked()) {
+        unchecked.add(node);
+      }
+    }
 
     MachineVersions lowest() {
       return supported.values().stream().reduce(MachineVersions::min).orElseThrow();
@@ -61,6 +80,13 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   private final int self;
   private final GroupOptions options;
   private final MachineVersions supported;
+  private final GroupTypes types;
+
+  /** Null until the state must be checked. */
+  private volatile @Nullable StateCheck check;
+
+  /** Whether commands precede the description that the group will get. Thread: heartbeat loop. */
+  private boolean owesCheckpoint;
 
   /** The first version of the feed, by the id of its machine. */
   private final Map<Integer, Integer> feedVersions;
@@ -84,6 +110,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     this.newMachines = newMachines;
     this.openedBy = context.clock().nanos() + 2 * services.resources().options().lease().toNanos();
     this.supported = StateMachines.versionsOf(options.machines());
+    this.types = GroupTypes.of(options.machines());
     Map<Integer, Integer> since = new TreeMap<>();
     for (StateMachine machine : options.machines()) {
       machine.feedOptions().ifPresent(feed -> since.put(machine.machineId(), feed.sinceVersion()));
@@ -116,15 +143,85 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   /** Returns the versions for the heartbeat. */
   public VersionReport report() {
     MachineVersions reached = status.view().versions();
-    return supported.isNone() && reached.isNone()
+    StateCheck begun = check;
+    boolean isUnchecked = needsCheck() && (begun == null || !begun.hasPassed());
+    return supported.isNone() && reached.isNone() && types.fingerprint() == 0
         ? VersionReport.NONE
-        : new VersionReport(supported, reached);
+        : new VersionReport(supported, reached, types.fingerprint(), isUnchecked);
   }
 
   /** Returns whether a machine of this node has a higher version than the group. */
   public boolean canRise() {
     return !supported.isNone() && !status.view().versions().covers(supported);
   }
+
+  /** Returns whether the group can store a description of its types, and has none. */
+  public boolean lacksDescription() {
+    return types.fingerprint() != 0
+        && storesTypes()
+        && types.areMissingIn(status.view().versions());
+  }
+
+  /** Returns whether all nodes of the cluster can execute an entry with descriptions. */
+  public boolean storesTypes() {
+    return services.resources().storage().directory().finalizedFormat() >= FORMAT_WITH_TYPES;
+  }
+
+  /* The check of the state. */
+
+  /** In format 8, a node of 0.8.0 may still replace this one, so no description is stored. */
+  private boolean needsCheck() {
+    return types.fingerprint() != 0 && (canRise() || types.areMissingIn(status.view().versions()));
+  }
+
+  private boolean awaitsCheck() {
+    return check == null && types.fingerprint() != 0 && (canRise() || lacksDescription());
+  }
+
+  /** Returns whether {@link #advanceTypes} has work, now or later. Thread: heartbeat loop. */
+  public boolean areTypesPending() {
+    return lacksDescription() || awaitsCheck() || owesCheckpoint;
+  }
+
+  /**
+   * Begins the check of the state if it is due. Takes a checkpoint after a late description, so
+   * that the next start meets the description before any command. Thread: heartbeat loop.
+   */
+  void advanceTypes(ReplicaParts parts) {
+    if (awaitsCheck() && !isNew()) {
+      StateCheck begun = new StateCheck(parts);
+      check = begun;
+      begun.start();
+    }
+    CheckpointScheduler checkpoints = parts.checkpoints();
+    if (lacksDescription()) {
+      owesCheckpoint = !newMachines.areAllUnused();
+    } else if (owesCheckpoint) {
+      owesCheckpoint = false;
+      if (checkpoints != null && checkpoints.isPossible()) {
+        var _ = checkpoints.takeIfPossible(); // The scheduler reports a failure.
+      }
+    }
+  }
+
+  /**
+   * Returns the rows that a release with a higher version has read; empty unless it still reads.
+   */
+  OptionalLong checkedRows() {
+    StateCheck begun = check;
+    return types.fingerprint() == 0 || !canRise() || isNew() || (begun != null && begun.hasPassed())
+        ? OptionalLong.empty()
+        : OptionalLong.of(begun == null ? 0 : begun.rows());
+  }
+
+  /** Returns why this release cannot use the state; null if that is not known. */
+  @Nullable String stateConflict() {
+    StateCheck begun = check;
+    String conflict = begun == null ? null : begun.conflict();
+    return conflict == null ? null : "this release cannot use the stored state: " + conflict;
+  }
+
+  /* The nodes. */
 
   /** Returns whether a machine of this node has a lower version than the group. Rule U4. */
   public boolean isTooOld() {
@@ -147,10 +244,10 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   }
 
   private Nodes nodes(GroupView view) {
-    Nodes nodes = new Nodes(new TreeMap<>(), new TreeSet<>());
+    Nodes nodes = new Nodes(new TreeMap<>(), new TreeSet<>(), new TreeMap<>(), new TreeSet<>());
     nodes.absent.addAll(
         MemberRoles.of(view.membership(), services.peers().grants()::isWitness).full());
-    nodes.supported.put(self, supported);
+    nodes.add(self, report());
     if (view.participation() == Participation.VOTES) {
       nodes.absent.remove(self);
     }
@@ -159,7 +256,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
       if (reported == null || (reported.hasFailed() && !view.membership().contains(node))) {
         continue;
       }
-      nodes.supported.put(node, reported.versions().supported());
+      nodes.add(node, reported.versions());
       if (reported.votes()) {
         nodes.absent.remove(node);
       }
@@ -174,31 +271,68 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     GroupView view = status.view();
     if (isNew()) {
       return firstRaise(view);
-    } else if (!options.autoRaiseVersions() || !allMembersAreAhead(view)) {
+    }
+    boolean rises = options.autoRaiseVersions() && allMembersAreAhead(view);
+    if (!rises && !lacksDescription()) {
       return null;
     }
     Nodes nodes = nodes(view);
-    MachineVersions lowest = nodes.lowest();
-    return nodes.absent.isEmpty() && !view.versions().covers(lowest)
-        ? new VersionRaise(view.membership().version(), lowest)
-        : null;
+    if (!nodes.absent.isEmpty() || typeObstacle(nodes) != null) {
+      return null;
+    }
+    MachineVersions next =
+        described(rises ? view.versions().max(nodes.lowest()) : view.versions(), nodes);
+    return next.equals(view.versions())
+        ? null
+        : new VersionRaise(view.membership().version(), next);
+  }
+
+  /** Adds the descriptions of this node, if all nodes would write the same ones. Rule U9. */
+  private MachineVersions described(MachineVersions versions, Nodes nodes) {
+    return describes(nodes) ? types.describe(versions) : versions;
+  }
+
+  private boolean describes(Nodes nodes) {
+    return types.fingerprint() != 0
+        && storesTypes()
+        && Set.copyOf(nodes.types.values()).size() == 1;
+  }
+
+  /** Returns why the types of the nodes prevent a raise; null if they do not. */
+  private @Nullable String typeObstacle(Nodes nodes) {
+    // Nodes of 0.8.0 report no types.
+    Set<Integer> others =
+        Maps.filterValues(nodes.types, theirs -> theirs != 0 && theirs != types.fingerprint())
+            .keySet();
+    if (types.fingerprint() != 0 && !others.isEmpty()) {
+      return "the nodes "
+          + services.labels().ofNodes(others)
+          + " have a release with other types than node "
+          + services.labels().ofNode(self);
+    }
+    return nodes.unchecked.isEmpty()
+        ? null
+        : "the nodes "
+            + services.labels().ofNodes(nodes.unchecked)
+            + " have not read the stored rows with their types yet, or have failed to; see their"
+            + " health";
   }
 
   /**
-   * Returns whether this is a managed group without versions and commands, whose machines have
-   * versions.
+   * Returns whether this is a managed group without versions, descriptions and commands, whose
+   * machines have versions or types.
    */
   public boolean isNew() {
-    return !supported.isNone()
+    return (!supported.isNone() || lacksDescription())
         && newMachines.areAllUnused()
-        && status.view().versions().isNone()
+        && status.view().versions().isEmpty()
         && services.facts().knowsVersions(options.id());
   }
 
   private @Nullable VersionRaise firstRaise(GroupView view) {
     Nodes nodes = nodes(view);
-    MachineVersions first = firstVersions(nodes);
-    return first.isNone() || nodes.absent.stream().anyMatch(node -> isComing(node, nodes))
+    MachineVersions first = described(firstVersions(nodes), nodes);
+    return first.isEmpty() || nodes.absent.stream().anyMatch(node -> isComing(node, nodes))
         ? null
         : new VersionRaise(view.membership().version(), first);
   }
@@ -252,7 +386,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
       throw new NodeException(
           Status.UNAVAILABLE, "the group cannot rise to " + highest + ": " + obstacle);
     }
-    return new VersionRaise(view.membership().version(), highest);
+    return new VersionRaise(view.membership().version(), described(highest, nodes));
   }
 
   /** Returns the versions that the group reaches soon, without an operator. */
@@ -267,13 +401,14 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     return areAllComing ? view.versions().max(nodes.lowest()) : view.versions();
   }
 
-  /** Returns whether the group is about to get its first versions. */
+  /** Returns whether the group is about to get its first versions or descriptions. */
   public boolean awaitsFirstRaise() {
-    if (supported.isNone()) {
+    if (supported.isNone() && !lacksDescription()) {
       return false;
     }
     GroupView view = status.view();
-    return view.versions().isNone() && !expected(view).isNone();
+    return view.versions().isEmpty()
+        && (!expected(view).isNone() || (isNew() && describes(nodes(view))));
   }
 
   /* Explanations. */
@@ -296,7 +431,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     if (view.membership().members().isEmpty()) {
       reasons.add("this node does not know the members yet");
     }
-    return reasons.isEmpty() ? null : String.join("; ", reasons);
+    return reasons.isEmpty() ? typeObstacle(nodes) : String.join("; ", reasons);
   }
 
   /** Returns why the group does not rise to some versions by itself; null if it does. */
@@ -383,30 +518,41 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
                 services.labels().ofNode(node), services.labels().ofGroup(options.id()), needed));
   }
 
-  /** Returns why the group stays below the versions of this node; null if it does not. */
+  /**
+   * Returns why the group stays below the versions of this node, or without a description; else
+   * null.
+   */
   public @Nullable String warning() {
     if (!canRise()) {
-      return null;
+      String conflict = lacksDescription() ? stateConflict() : null;
+      return conflict == null
+          ? null
+          : "the group stores no description of its types, because " + conflict;
     }
     GroupView view = status.view();
     String why = whyNotRising(view, nodes(view), supported);
     return why == null ? null : "the group has not risen to " + supported + ": " + why;
   }
 
-  /** Describes each machine of this node. */
-  public List<MachineVersion> describe() {
+  /** Describes the present machines of this node. */
+  List<MachineVersion> describe(List<StateMachine> machines) {
     GroupView view = status.view();
     Nodes nodes = nodes(view);
-    return machineIds().sorted().mapToObj(machine -> describe(machine, view, nodes)).toList();
+    return machines.stream()
+        .sorted(Comparator.comparingInt(StateMachine::machineId))
+        .map(machine -> describe(machine, view, nodes))
+        .toList();
   }
 
-  private MachineVersion describe(int machine, GroupView view, Nodes nodes) {
+  private MachineVersion describe(StateMachine present, GroupView view, Nodes nodes) {
+    int machine = present.machineId();
     MachineVersions wanted = MachineVersions.of(Map.of(machine, nodes.highest().get(machine)));
     String why = view.versions().covers(wanted) ? null : whyNotRising(view, nodes, wanted);
     return new MachineVersion(
         machine,
         view.versions().get(machine),
         Maps.transformValues(nodes.supported, theirs -> theirs.get(machine)),
-        Objects.requireNonNullElse(why, ""));
+        Objects.requireNonNullElse(why, ""),
+        present.machineTypes().flatMap(MachineTypes::conversion).orElse(""));
   }
 }

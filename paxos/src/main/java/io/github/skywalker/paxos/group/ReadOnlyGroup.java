@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.group;
 import io.github.skywalker.api.FeedStatus;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.MachineVersion;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
@@ -13,8 +14,10 @@ import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.Version;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -126,12 +129,29 @@ public final class ReadOnlyGroup implements GroupMembers {
 
   /** Whether {@link #awaitsVersions} can become true without a change of the replica. */
   public boolean mayAwaitVersions() {
-    return parts.newMachines().areAllUnused() && versions.canRise();
+    return parts.newMachines().areAllUnused()
+        && (versions.canRise() || versions.lacksDescription());
   }
 
   /** See {@link GroupVersions#report}. */
   public VersionReport versions() {
     return versions.report();
+  }
+
+  /** Describes the versions of each machine. */
+  public List<MachineVersion> describeVersions() {
+    return versions.describe(parts.applier().machines().inOrderOfOptions());
+  }
+
+  /** Returns why this release must not be rolled out further; null if no reason is known. */
+  public @Nullable String whyUnfit() {
+    String conflict = parts.applier().pipeline().typeConflict();
+    return conflict == null && versions.canRise() ? versions.stateConflict() : conflict;
+  }
+
+  /** See {@link GroupVersions#checkedRows}. */
+  public OptionalLong checkedRows() {
+    return versions.checkedRows();
   }
 
   /** See {@link GroupVersions#warning}. */

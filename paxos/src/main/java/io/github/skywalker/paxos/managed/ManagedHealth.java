@@ -79,6 +79,11 @@ final class ManagedHealth implements HealthCheck.Managed {
         && view.isEphemeral(view.self());
   }
 
+  @Override
+  public boolean isDeleted(int group) {
+    return view.catalog().isDeleted(group);
+  }
+
   /** A recovery can lose data, so the health advises none for a short silence. */
   @Override
   public Tenure tenure(int node) {

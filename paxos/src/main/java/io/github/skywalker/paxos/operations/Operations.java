@@ -310,7 +310,14 @@ public final class Operations {
             .takes(ANY_GROUP)
             .withShards(ShardUse.ON_EACH_NODE)
             .runsOn(EACH_NODE)
-            .shows("group", "machine", "node", "nodeVersion", "groupVersion", "obstacle")
+            .shows(
+                "group",
+                "machine",
+                "node",
+                "nodeVersion",
+                "groupVersion",
+                "obstacle",
+                "conversion:")
             .complains(VersionEffects::complaint)
             .succeedsIf(VersionEffects::isSuccess),
         changes(

@@ -53,7 +53,8 @@ final class VersionEffects {
                 .with("node", self)
                 .with("nodeVersion", machine.nodeVersions().getOrDefault(self, 0))
                 .with("groupVersion", machine.groupVersion())
-                .with("obstacle", machine.obstacle()))
+                .with("obstacle", machine.obstacle())
+                .with("conversion", machine.conversion()))
         .toList();
   }
 

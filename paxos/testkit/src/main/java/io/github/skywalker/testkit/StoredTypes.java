@@ -26,8 +26,8 @@ public final class StoredTypes {
    *
    * @param released the description of the last release. Write it with {@link #STORE} at each
    *     release, and keep it with the sources.
-   * @throws AssertionError with each forbidden change and its remedy, or if the file is missing or
-   *     is no description
+   * @throws AssertionError with each forbidden change and its remedy, or if the file is missing,
+   *     cut off or edited
    * @throws UncheckedIOException if the file cannot be read or written
    */
   @SuppressWarnings("exports") // A transitive module would be required of all users of the kit.
@@ -60,7 +60,12 @@ public final class StoredTypes {
     try {
       changes = service.forbiddenChangesSince(Files.readString(released));
     } catch (IllegalArgumentException invalid) {
-      throw new AssertionError(released + ": " + invalid.getMessage(), invalid);
+      throw new AssertionError(
+          String.format(
+              "%s: %s. Get the file back from your version control. Or delete it, and run this test"
+                  + " with the types of your last release and -D%s=true.",
+              released, invalid.getMessage(), STORE),
+          invalid);
     }
     if (!changes.isEmpty()) {
       throw new AssertionError(

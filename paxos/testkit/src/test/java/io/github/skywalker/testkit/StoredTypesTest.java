@@ -54,6 +54,6 @@ class StoredTypesTest {
     assertFalse(Files.exists(file));
 
     Files.createFile(file);
-    assertFails("types.txt: A description", () -> StoredTypes.check(Service.of(), file));
+    assertFails("types.txt: The description", () -> StoredTypes.check(Service.of(), file));
   }
 }

@@ -27,6 +27,15 @@ final class CborReader {
 
   final Limits limits;
 
+  /** The fields that are {@link Removed} in this version are dropped. */
+  int rowVersion;
+
+  /** Whether fields that this release does not know are dropped, and no error. */
+  boolean dropsUnknownFields;
+
+  /** Whether a field was dropped. Sets and maps may then be out of order. */
+  boolean hasDropped;
+
   /** The form of the names that were read so far. */
   CborWriter.Form form = CborWriter.Form.PRESENT;
 
@@ -60,7 +69,11 @@ final class CborReader {
 
   /** Returns whether a writer is known to give the value exactly the bytes of this reader. */
   boolean isExact() {
-    return !isInDoubt && position == end;
+    return !isInDoubt && isAtEnd();
+  }
+
+  boolean isAtEnd() {
+    return position == end;
   }
 
   /** Returns the number of calls of {@link #bytes}, whose results a constructor could change. */

@@ -57,6 +57,9 @@ final class CborWriter implements AutoCloseable {
   final Limits limits;
   final Form form;
 
+  /** The fields that are {@link Removed} in this version are left out. */
+  int rowVersion;
+
   /** Whether a written record has a constructor or an accessor of its own. */
   boolean mayChange;
 

@@ -1,7 +1,8 @@
 package io.github.skywalker.api.records;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.github.skywalker.api.records.Shape.Part;
-import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,26 +10,34 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored form of the types of a service, with one line for each place in them. It has no names
- * of Java classes that the bytes lack, so those may change. Later releases read the text of earlier
- * ones. Thread: one.
+ * The stored form of the types of a service in one version, with one line for each place in them.
+ * It has no names of Java classes that the bytes lack, so those may change. Groups store its text,
+ * so all later releases must read it, and must write the same lines for the same types. Thread:
+ * one.
  */
 final class Description {
-  private static final String HEADER = "skywalker types 1";
+  private static final String HEADER = "skywalker types 2";
   private static final Pattern VERSION = Pattern.compile("version (\\d{1,10})");
-  private static final Pattern LINE = Pattern.compile("(.+): ([^:,]+)(?:, since (\\d{1,10}))?");
+  private static final Pattern LINE =
+      Pattern.compile("(.+): ([^:,]+)(?:, since (\\d{1,10}))?(?:, until (\\d{1,10}))?");
 
   /** The kinds whose parts have names that a program chooses. */
   private static final Map<String, String> NAMES_OF_PARTS =
       Map.of("record", "field", "enum", "constant", "sealed", "type");
 
-  private record Line(String kind, long since) {
+  /**
+   * The stored facts about a place.
+   *
+   * @param until the version that has removed it; 0 if it is still in use
+   */
+  record Line(String kind, long since, long until) {
     @Override
     public String toString() {
-      return since == 0 ? kind : kind + ", since " + since;
+      return kind + (since == 0 ? "" : ", since " + since) + (until == 0 ? "" : ", until " + until);
     }
   }
 
@@ -37,17 +46,25 @@ final class Description {
    *
    * @param parent null for a command, query, result, row, key or event
    * @param noun "field", "constant" or "type"; null for other places
+   * @param since the highest version on the way to the place
    */
-  private record Place(
-      @Nullable String parent, @Nullable String noun, boolean isInKey, boolean hasEmptyValue) {
+  record Place(
+      @Nullable String parent,
+      @Nullable String noun,
+      boolean isInKey,
+      boolean hasEmptyValue,
+      long since) {
     boolean isFieldOfKey() {
       return isInKey && "field".equals(noun);
     }
   }
 
-  private final long version;
-  private final SortedMap<String, Line> lines = new TreeMap<>();
-  private final Map<String, Place> places = new TreeMap<>();
+  final long version;
+
+  /** Those of the running release include the additions of later versions. */
+  final SortedMap<String, Line> lines = new TreeMap<>();
+
+  final Map<String, Place> places = new TreeMap<>();
 
   /** The shapes that enclose the present place, with their depths. */
   private final IdentityHashMap<Shape, Integer> enclosing = new IdentityHashMap<>();
@@ -56,143 +73,99 @@ final class Description {
     this.version = version;
   }
 
+  /** Adds a command, a query or an event. */
   void add(String path, int since, Shape shape) {
-    add(path, new Part("", since, 0, shape), new Place(null, null, false, false));
+    add(path, new Part("", since, 0, shape), new Place(null, null, false, false, since));
+  }
+
+  /** Adds the result of a request, or the row of a key, which were added in a version. */
+  void addDependent(String path, int since, Shape shape) {
+    add(path, new Part("", 0, 0, shape), new Place(null, null, false, false, since));
   }
 
   /**
    * Adds the key of a table. The positions of its fields are stored too, because they decide its
    * order.
    */
-  void addKey(String path, Shape shape) {
-    add(path, new Part("", 0, 0, shape), new Place(null, null, true, false));
+  void addKey(String path, StoredTable table, Shape shape) {
+    Part root = new Part("", table.since(), table.until(), 0, shape);
+    add(path, root, new Place(null, null, true, false, table.since()));
   }
 
-  private void add(String path, Part part, Place place) {
+  private void add(String path, Part part, Place outer) {
     Shape shape = part.shape();
     Integer depth = enclosing.get(shape);
-    String kind = "constant".equals(place.noun) ? "constant" : shape.kind();
+    String kind = "constant".equals(outer.noun) ? "constant" : shape.kindIn(version);
     if (depth != null) {
       kind = "the " + kind + " of level " + depth;
     }
-    if (place.isFieldOfKey()) {
+    if (outer.isFieldOfKey()) {
       kind += " at position " + part.position();
     }
-    lines.put(path, new Line(kind, Math.max(part.since(), shape.since())));
-    places.put(path, place);
+    int own = Math.max(part.since(), shape.since());
+    long since = Math.max(own, outer.since);
+    lines.put(path, new Line(kind, own, part.until() <= version ? part.until() : 0));
+    places.put(
+        path, new Place(outer.parent, outer.noun, outer.isInKey, outer.hasEmptyValue, since));
     if (depth == null) {
       enclosing.put(shape, enclosing.size());
       String noun = NAMES_OF_PARTS.get(shape.kind());
       for (Part each : shape.parts()) {
-        Place inner = new Place(path, noun, place.isInKey, each.shape().empty() != null);
+        Place inner = new Place(path, noun, outer.isInKey, each.shape().empty() != null, since);
         add(path + "." + each.name(), each, inner);
       }
       enclosing.remove(shape);
     }
   }
 
-  /** Reads the result of {@link #toString}, with any line ends. */
+  /**
+   * Reads the result of {@link #toString}, with any line ends.
+   *
+   * @throws IllegalArgumentException if it is not complete and unchanged
+   */
   static Description parse(String text) {
-    List<String> all = text.lines().toList();
+    List<String> all = text.stripTrailing().lines().toList();
     Matcher version = VERSION.matcher(all.size() < 2 ? "" : all.get(1));
-    if (!version.matches() || !all.get(0).equals(HEADER)) {
+    if (!version.matches() || !all.getFirst().equals(HEADER)) {
       throw new IllegalArgumentException(
-          "A description of types begins with \""
-              + HEADER
-              + "\" and a version; use the text of"
-              + " Service.describe");
+          "The description does not begin with \"" + HEADER + "\" and a version");
+    }
+    List<String> content = all.subList(0, all.size() - 1);
+    if (!all.getLast().equals(checksumOf(String.join("\n", content) + "\n"))) {
+      throw new IllegalArgumentException(
+          "The description is cut off or was edited, because it does not end with its checksum");
     }
     Description description = new Description(Long.parseLong(version.group(1)));
-    for (int i = 2; i < all.size(); i++) {
-      Matcher line = LINE.matcher(all.get(i));
-      if (line.matches()) {
-        long since = line.group(3) == null ? 0 : Long.parseLong(line.group(3));
-        description.lines.put(line.group(1), new Line(line.group(2), since));
-      } else if (!all.get(i).isBlank()) {
-        throw new IllegalArgumentException(
-            "Line " + (i + 1) + " of the description is invalid: " + Mismatch.quote(all.get(i)));
+    for (String each : content.subList(2, content.size())) {
+      Matcher line = LINE.matcher(each);
+      if (!line.matches()) {
+        throw new IllegalArgumentException("The description has the line " + Mismatch.quote(each));
       }
+      description.lines.put(
+          line.group(1), new Line(line.group(2), numberOf(line.group(3)), numberOf(line.group(4))));
     }
     return description;
   }
 
-  /** Returns one sentence for each change that data or programs of a release cannot follow. */
-  List<String> forbiddenChangesSince(Description released) {
-    List<String> changes = new ArrayList<>();
-    if (version < released.version) {
-      changes.add(
-          String.format(
-              "The version has fallen from %s to %s. Keep it with Service.withVersion.",
-              released.version, version));
-    }
-    released.lines.forEach((path, before) -> {
-      Line now = lines.get(path);
-      if (!before.equals(now) && isParentUnchanged(path, released)) {
-        changes.add(path + " " + whyChangeIsForbidden(before, now));
-      }
-    });
-    places.forEach((path, place) -> {
-      if (!released.lines.containsKey(path)
-          && (place.parent == null || hasSameKind(place.parent, released))) {
-        String why = whyAdditionIsForbidden(path, place, released.version);
-        if (why != null) {
-          changes.add(path + " " + why);
-        }
-      }
-    });
-    return changes;
+  private static long numberOf(@Nullable String digits) {
+    return digits == null ? 0 : Long.parseLong(digits);
   }
 
-  /** A change is reported only at its outermost place. */
-  private boolean isParentUnchanged(String path, Description released) {
-    String parent = path.substring(0, Math.max(0, path.lastIndexOf('.')));
-    if (released.lines.containsKey(parent)) {
-      return hasSameKind(parent, released);
-    }
-    String request = path.replaceFirst("^result of ", "");
-    return request.equals(path) || lines.containsKey(request);
+  private static String checksumOf(String content) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(content.getBytes(UTF_8));
+    return "checksum " + Long.toHexString(checksum.getValue());
   }
 
-  private boolean hasSameKind(String path, Description released) {
-    Line before = released.lines.get(path);
-    Line now = lines.get(path);
-    return before != null && now != null && before.kind.equals(now.kind);
-  }
-
-  private static String whyChangeIsForbidden(Line before, @Nullable Line now) {
-    if (now == null) {
-      return "was removed or renamed. Keep it. After a rename in Java, keep its stored name with"
-          + " @StoredAs.";
-    }
-    return now.kind.equals(before.kind)
-        ? String.format(
-            "has changed its @Since from %s to %s. Keep the released one.", before.since, now.since)
-        : String.format(
-            "has changed from %s to %s. Keep it, and add a new field, command or table.",
-            before.kind, now.kind);
-  }
-
-  private @Nullable String whyAdditionIsForbidden(String path, Place place, long released) {
-    if (place.parent == null && !path.startsWith("command ")) {
-      return null;
-    } else if (place.isFieldOfKey()) {
-      return "is new in the key of a table. Keep the key, and add a new table.";
-    } else if ("field".equals(place.noun) && !place.hasEmptyValue) {
-      return "is new, and its type has no empty value for existing data. Declare it as an"
-          + " Optional.";
-    }
-    Line line = lines.get(path);
-    return line != null && line.since > released
-        ? null
-        : String.format(
-            "is new, and the last release cannot decode it. Mark it with @Since(%s).",
-            released + 1);
-  }
-
+  /** Returns the text, without the additions of later versions. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder(HEADER + "\nversion " + version + "\n");
-    lines.forEach((path, line) -> text.append(path).append(": ").append(line).append('\n'));
-    return text.toString();
+    places.forEach((path, place) -> {
+      if (place.since <= version) {
+        text.append(path).append(": ").append(lines.get(path)).append('\n');
+      }
+    });
+    return text + checksumOf(text.toString()) + "\n";
   }
 }

@@ -47,7 +47,11 @@ final class EnumShape implements Shape {
 
   @Override
   public Object read(CborReader in) {
-    String name = in.text();
+    return constant(in.text());
+  }
+
+  /** Returns the constant with a stored name. */
+  Object constant(String name) {
     Part constant = byName.get(name);
     if (constant == null) {
       throw Shapes.unknown("constant", name);

@@ -7,6 +7,7 @@ import io.github.skywalker.api.typed.RefusedException;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.Arrays;
+import java.util.NavigableSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -59,12 +60,27 @@ public final class RecordCodec<T> implements Codec<T> {
   private final String name;
   private final Shape shape;
   private final int version;
+  private final NavigableSet<Integer> removals;
+
+  /** The highest of the {@link #removals} that applies; 0 if none does. */
+  private final int rowVersion;
 
   RecordCodec(Type type, String name, Shape shape) {
     this.type = type;
     this.name = name;
     this.shape = shape;
     this.version = Shapes.versionOf(shape);
+    this.removals = Shapes.removalsOf(shape);
+    this.rowVersion = 0;
+  }
+
+  private RecordCodec(RecordCodec<T> whole, int rowVersion) {
+    this.type = whole.type;
+    this.name = whole.name;
+    this.shape = whole.shape;
+    this.version = whole.version;
+    this.removals = whole.removals;
+    this.rowVersion = rowVersion;
   }
 
   /**
@@ -111,9 +127,24 @@ public final class RecordCodec<T> implements Codec<T> {
     return type;
   }
 
-  /** Returns the highest {@link Since} in the type; 0 if it has none. */
+  /** Returns the highest version in the annotations of the type; 0 if it has none. */
   public int version() {
     return version;
+  }
+
+  /** Returns the last version up to a given one that has {@link Removed} a field; else 0. */
+  public int lastRemovalUpTo(int groupVersion) {
+    Integer last = removals.isEmpty() ? null : removals.floor(groupVersion);
+    return last == null ? 0 : last;
+  }
+
+  /**
+   * Returns the codec for the rows of a group with a version. It neither writes nor returns the
+   * fields that are {@link Removed} by then.
+   */
+  public RecordCodec<T> forRows(int groupVersion) {
+    int last = lastRemovalUpTo(groupVersion);
+    return last == rowVersion ? this : new RecordCodec<>(this, last);
   }
 
   /**
@@ -170,10 +201,16 @@ public final class RecordCodec<T> implements Codec<T> {
   }
 
   private byte[] fieldsOf(@Nullable Object value) {
-    try (CborWriter out = new CborWriter(Form.FIELDS)) {
+    try (CborWriter out = writer(Limits.NO_VERSION, Form.FIELDS)) {
       out.write(shape, value);
       return out.toBytes();
     }
+  }
+
+  private CborWriter writer(int limitedVersion, Form form) {
+    CborWriter out = new CborWriter(limitedVersion, form);
+    out.rowVersion = rowVersion;
+    return out;
   }
 
   /** Returns this codec, unless its type {@linkplain UnusableTypes cannot work} in a service. */
@@ -188,7 +225,7 @@ public final class RecordCodec<T> implements Codec<T> {
 
   private <R> R write(@Nullable Object value, int limitedVersion, Function<CborWriter, R> result) {
     Form form = LogFormat.present() >= 9 ? Form.PRESENT : Form.FORMAT_8;
-    try (CborWriter out = new CborWriter(limitedVersion, form)) {
+    try (CborWriter out = writer(limitedVersion, form)) {
       out.write(shape, value);
       return result.apply(out);
     } catch (Mismatch mismatch) {
@@ -204,7 +241,7 @@ public final class RecordCodec<T> implements Codec<T> {
    */
   @Override
   public T decode(byte[] bytes) throws IOException {
-    return read(bytes, Limits.NO_VERSION);
+    return read(bytes, Limits.NO_VERSION, false);
   }
 
   /**
@@ -214,15 +251,27 @@ public final class RecordCodec<T> implements Codec<T> {
    */
   @Override
   public T decodeRequest(byte[] bytes) throws IOException {
-    return read(bytes, version);
+    return read(bytes, version, false);
+  }
+
+  /** Like {@link #decode}, but drops the fields that a later release has added. */
+  T decodeResult(byte[] bytes) throws IOException {
+    return read(bytes, Limits.NO_VERSION, true);
   }
 
   @SuppressWarnings({"unchecked", "NullAway"}) // The shape is that of T, and only Void is null.
-  private T read(byte[] bytes, int limitedVersion) throws IOException {
+  private T read(byte[] bytes, int limitedVersion, boolean dropsUnknownFields) throws IOException {
     try {
       CborReader in = new CborReader(bytes, 0, bytes.length, limitedVersion);
+      in.rowVersion = rowVersion;
+      in.dropsUnknownFields = dropsUnknownFields;
       Object value = shape.read(in);
-      if (!in.isExact() && !hasBytes(value, bytes, in.form)) {
+      if (in.hasDropped && in.isAtEnd()) {
+        try (CborWriter again = writer(Limits.NO_VERSION, in.form)) {
+          again.write(shape, value);
+          return read(again.toBytes(), limitedVersion, false);
+        }
+      } else if (!in.isExact() && !hasBytes(value, bytes, in.form)) {
         throw new Mismatch(
             "the decoded value has other bytes. They were not written by this codec, or the"
                 + " constructor of a record changes a stored value");
@@ -234,7 +283,7 @@ public final class RecordCodec<T> implements Codec<T> {
   }
 
   private boolean hasBytes(@Nullable Object value, byte[] bytes, Form form) {
-    try (CborWriter again = new CborWriter(form)) {
+    try (CborWriter again = writer(Limits.NO_VERSION, form)) {
       again.write(shape, value);
       return again.hasWritten(bytes);
     }

@@ -115,7 +115,8 @@ final class RecordShape implements Shape {
     @Nullable Object[] values = new Object[parts.length];
     int written = 0;
     for (int i = 0; i < parts.length; i++) {
-      values[i] = valueOf(parts[i], record, out.form);
+      values[i] =
+          parts[i].isRemovedIn(out.rowVersion) ? ABSENT : valueOf(parts[i], record, out.form);
       written += values[i] == ABSENT ? 0 : 1;
     }
     out.uses(since);
@@ -170,16 +171,23 @@ final class RecordShape implements Shape {
       Part field = fields.get(name);
       if (field == null) {
         field = fieldsOfFormat8.get(name);
-        in.form = CborWriter.Form.FORMAT_8;
+        in.form = field == null ? in.form : CborWriter.Form.FORMAT_8;
       }
-      if (field == null) {
+      if (field != null) {
+        values[field.position()] = read(field, in);
+      } else if (in.dropsUnknownFields) {
+        var _ = Items.read(in);
+        in.hasDropped = true;
+      } else {
         throw Shapes.unknown("field", name);
       }
-      values[field.position()] = read(field, in);
     }
     in.end();
     for (Part field : sorted) {
-      if (values[field.position()] == ABSENT) {
+      if (field.isRemovedIn(in.rowVersion)) {
+        in.hasDropped |= values[field.position()] != ABSENT;
+        values[field.position()] = field.shape().empty();
+      } else if (values[field.position()] == ABSENT) {
         values[field.position()] = emptyValueOf(field);
       } else if (field.shape().isEmpty(values[field.position()])) {
         in.doubt();

@@ -76,7 +76,7 @@ final class Requests<T> {
     RecordCodec<?> decoder = resultsOf(request);
     try {
       boolean isAbsent = result.bytes.length == 0 && decoder.shape() == Scalars.VOID;
-      return isAbsent ? null : decoder.decode(result.bytes);
+      return isAbsent ? null : decoder.decodeResult(result.bytes);
     } catch (IOException | RuntimeException invalid) {
       NoOutputException failure =
           new NoOutputException("The machine has replied. " + invalid.getMessage());
@@ -97,7 +97,7 @@ final class Requests<T> {
       Shape.Part request = choice.partOf(type);
       String path = word + " " + request.name();
       description.add(path, request.since(), request.shape());
-      description.add("result of " + path, 0, result.shape());
+      description.addDependent("result of " + path, request.since(), result.shape());
     });
   }
 }

@@ -1,13 +1,16 @@
 package io.github.skywalker.api.records;
 
 import io.github.skywalker.api.GroupHandle;
+import io.github.skywalker.api.MachineTypes;
 import io.github.skywalker.api.Shards;
 import io.github.skywalker.api.typed.Codecs;
 import io.github.skywalker.api.typed.RefusedException;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +31,9 @@ import org.jspecify.annotations.Nullable;
  * method returns a copy. Thread: any.
  */
 public final class Service {
-  private record Table(RecordCodec<?> key, RecordCodec<?> row) {}
+  private record Table(StoredTable declared, RecordCodec<?> key, Optional<RecordCodec<?>> row) {}
+
+  private record Extension(StoredTable added, Service result) {}
 
   private final Requests<Command<?>> commands;
   private final Requests<Query<?>> queries;
@@ -36,6 +41,10 @@ public final class Service {
   private final Map<String, Table> tables;
   private final @Nullable RecordCodec<?> events;
   private final int version;
+  private final ServiceTypes types = new ServiceTypes(this::description);
+
+  /** The last result of {@link #withTable}, which the machines of thousands of groups share. */
+  private volatile @Nullable Extension lastExtension;
 
   private Service(
       Requests<Command<?>> commands,
@@ -45,7 +54,7 @@ public final class Service {
       int version) {
     this.commands = commands;
     this.queries = queries;
-    this.codecs = new Codecs<>(commands.codec, queries.codec, Result.CODEC);
+    this.codecs = new Codecs<>(commands.codec, queries.codec, Result.CODEC).withTypes(types);
     this.tables = tables;
     this.events = events;
     this.version = version;
@@ -90,10 +99,29 @@ public final class Service {
    *     line end, or a type is not supported
    */
   public Service withTable(String name, Type key, Type row) {
-    Table table = new Table(RecordCodec.ofType(key), RecordCodec.ofType(row).usable());
+    return withTable(new StoredTable(name, key, Optional.of(row), 0, 0));
+  }
+
+  /** Like the other {@code withTable}, also for timers, and for a table with versions. */
+  public Service withTable(StoredTable added) {
+    Extension last = lastExtension;
+    if (last == null || !last.added.equals(added)) {
+      last = new Extension(added, extendedBy(added));
+      lastExtension = last;
+    }
+    return last.result;
+  }
+
+  private Service extendedBy(StoredTable added) {
+    String name = added.name();
+    Table table =
+        new Table(
+            added,
+            RecordCodec.ofType(added.key()),
+            added.row().map(row -> RecordCodec.ofType(row).usable()));
     Map<String, Table> all = new TreeMap<>(tables);
     Table before = all.put(name, table);
-    if (before != null && !(before.key.type().equals(key) && before.row.type().equals(row))) {
+    if (before != null && !before.declared.equals(added)) {
       throw new IllegalArgumentException(
           "The table " + Mismatch.quote(name) + " is declared twice, with different types");
     }
@@ -101,7 +129,8 @@ public final class Service {
       throw new IllegalArgumentException(
           "The name of a table is one line of text; got " + Mismatch.quote(name));
     }
-    int needed = Math.max(table.key.version(), table.row.version());
+    int ofTypes = Math.max(table.key.version(), table.row.map(RecordCodec::version).orElse(0));
+    int needed = Math.max(ofTypes, Math.max(added.since(), added.until()));
     return new Service(commands, queries, all, events, Math.max(version, needed));
   }
 
@@ -134,8 +163,8 @@ public final class Service {
   }
 
   /**
-   * Returns the highest number of {@link Since} and {@link #withVersion}. The machine must return
-   * it from {@link io.github.skywalker.api.StateMachine#version}.
+   * Returns the highest version in the types, in the tables and in {@link #withVersion}. The
+   * machine must return it from {@link io.github.skywalker.api.StateMachine#version}.
    */
   public int version() {
     return version;
@@ -226,7 +255,7 @@ public final class Service {
    * {@link #forbiddenChangesSince}.
    */
   public String describe() {
-    return description().toString();
+    return types.describe(version);
   }
 
   /**
@@ -234,19 +263,34 @@ public final class Service {
    *
    * @param description the text that {@link #describe} has returned in that release
    * @return one sentence for each forbidden change, with its place and its remedy
-   * @throws IllegalArgumentException if the text is no description
+   * @throws IllegalArgumentException if the text is no description, is cut off, or was edited
    */
   public List<String> forbiddenChangesSince(String description) {
-    return description().forbiddenChangesSince(Description.parse(description));
+    List<String> changes = new ArrayList<>(types.conflictsWith(description));
+    long released = Description.parse(description).version;
+    if (version < released) {
+      changes.addFirst(
+          String.format(
+              "The version has fallen from %s to %s. Keep it with Service.withVersion.",
+              released, version));
+    }
+    return changes;
   }
 
-  private Description description() {
-    Description description = new Description(version);
+  /** Returns the types, for a machine that does not use {@link #codecs}. These have them too. */
+  public MachineTypes types() {
+    return types;
+  }
+
+  private Description description(long inVersion) {
+    Description description = new Description(inVersion);
     commands.describe("command", description);
     queries.describe("query", description);
     tables.forEach((name, table) -> {
-      description.addKey("key of table \"" + name + '"', table.key.shape());
-      description.add("row of table \"" + name + '"', 0, table.row.shape());
+      String path = (table.row.isPresent() ? "table \"" : "timers \"") + name + '"';
+      description.addKey("key of " + path, table.declared, table.key.shape());
+      table.row.ifPresent(
+          row -> description.addDependent("row of " + path, table.declared.since(), row.shape()));
     });
     if (events != null) {
       description.add("event", 0, events.shape());

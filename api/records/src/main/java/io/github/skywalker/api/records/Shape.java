@@ -13,9 +13,18 @@ interface Shape {
    *
    * @param name the stored name
    * @param since the version that has added it
+   * @param until the version that has {@linkplain Removed removed} it; 0 if none has
    * @param position its index in the Java source
    */
-  record Part(String name, int since, int position, Shape shape) {}
+  record Part(String name, int since, int until, int position, Shape shape) {
+    Part(String name, int since, int position, Shape shape) {
+      this(name, since, 0, position, shape);
+    }
+
+    boolean isRemovedIn(int version) {
+      return until != 0 && until <= version;
+    }
+  }
 
   /** Writes a value, and notes the versions that it {@linkplain CborWriter#uses uses}. */
   void write(Object value, CborWriter out);
@@ -26,8 +35,18 @@ interface Shape {
    */
   @Nullable Object read(CborReader in);
 
-  /** The word for this shape in a {@link Description}. */
+  /** The word for this shape in messages. */
   String kind();
+
+  /** The words for this shape in the {@link Description} of a version. */
+  default String kindIn(long version) {
+    return kind();
+  }
+
+  /** The version that has changed {@link #kindIn}; 0 if none has. */
+  default int changedIn() {
+    return 0;
+  }
 
   /** The empty value, which all records share; null if the type has none. */
   default @Nullable Object empty() {

@@ -11,8 +11,10 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -82,16 +84,33 @@ final class Shapes {
     for (int i = 0; i < components.length; i++) {
       RecordComponent each = components[i];
       try {
-        Shape shape = of(type.resolve(each.getGenericType()));
         String name = nameOf(annotated(each, StoredAs.class), each.getName());
+        int since = sinceOf(annotated(each, Since.class));
+        int until = untilOf(each, since);
+        Shape shape = changed(of(type.resolve(each.getGenericType())), each, since);
         record.add(
-            new Part(name, sinceOf(annotated(each, Since.class)), i, shape),
-            new Part(nameOf(each, each.getName()), sinceOf(each), i, shape));
+            new Part(name, since, until, i, shape),
+            new Part(nameOf(each, each.getName()), sinceOf(each), until, i, shape));
       } catch (Mismatch mismatch) {
         throw mismatch.in(each.getName());
       }
     }
     return record;
+  }
+
+  private static Shape changed(Shape plain, RecordComponent field, int since) {
+    Widened widened = annotated(field, Widened.class).getAnnotation(Widened.class);
+    Default given = annotated(field, Default.class).getAnnotation(Default.class);
+    Shape shape = widened == null ? plain : ChangedFields.widen(plain, widened);
+    return given == null ? shape : ChangedFields.withDefault(shape, given.value(), since);
+  }
+
+  private static int untilOf(RecordComponent field, int since) {
+    Removed removed = annotated(field, Removed.class).getAnnotation(Removed.class);
+    if (removed != null && removed.value() <= since) {
+      throw new Mismatch("@Removed needs a version above " + since + "; got " + removed.value());
+    }
+    return removed == null ? 0 : removed.value();
   }
 
   /** Returns the place of an annotation. Kotlin 1.9 puts it on the field, and not the component. */
@@ -154,13 +173,23 @@ final class Shapes {
   }
 
   private static int versionOf(Shape shape, Set<Shape> visited) {
-    int version = shape.since();
+    int version = Math.max(shape.since(), shape.changedIn());
     if (visited.add(shape)) {
       for (Part part : shape.parts()) {
-        version = Math.max(version, Math.max(part.since(), versionOf(part.shape(), visited)));
+        int own = Math.max(part.since(), part.until());
+        version = Math.max(version, Math.max(own, versionOf(part.shape(), visited)));
       }
     }
     return version;
+  }
+
+  /** Returns the versions that have removed a field of a shape or its parts. */
+  static NavigableSet<Integer> removalsOf(Shape shape) {
+    Set<Shape> all = Collections.newSetFromMap(new IdentityHashMap<>());
+    var _ = versionOf(shape, all);
+    NavigableSet<Integer> versions = new TreeSet<>();
+    all.forEach(each -> each.parts().forEach(part -> versions.add(part.until())));
+    return versions.tailSet(0, false);
   }
 
   static int sinceOf(AnnotatedElement element) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,7 +33,7 @@ class ChangesTest {
   /** A file of a release, which all later versions of the library must understand. */
   private static final String RELEASED =
       """
-      skywalker types 1
+      skywalker types 2
       version 2
       command Put: record
       command Put.key: record
@@ -58,6 +59,7 @@ class ChangesTest {
       row of table "jobs".state.DEAD: constant
       row of table "jobs".state.READY: constant
       row of table "jobs".tries: int
+      checksum 82f3390
       """;
 
   private static Service service(Class<?> key, Class<?> row, Class<?> event, Class<?>... requests) {
@@ -117,7 +119,7 @@ class ChangesTest {
                 Purge.class,
                 Get.class,
                 Count.class)
-            .withTable("more", Instant.class, Job.class);
+            .withTable(new StoredTable("more", Instant.class, Optional.of(Job.class), 3, 0));
     assertChanges(next);
     assertEquals(4, next.version());
   }
@@ -169,9 +171,26 @@ class ChangesTest {
     assertChanges(
         Service.of(Put.class, Get.class).withVersion(1),
         "The version has fallen from 2 to 1",
-        "event was removed",
-        "key of table \"jobs\" was removed",
-        "row of table \"jobs\" was removed");
+        "table \"jobs\" was removed");
+  }
+
+  @Test
+  void aReleaseWithoutAQueryOrTheEventsCanReturn() {
+    assertChanges(Service.of(Put.class).withTable("jobs", Key.class, Job.class).withVersion(2));
+  }
+
+  @Test
+  void aTableNeedsAVersionAndStaysATable() {
+    assertChanges(
+        withTable(Key.class, Job.class).withTable("more.jobs", Long.class, Job.class),
+        "table \"more.jobs\" is new, and the last release lacks it. Declare it with a TableHistory"
+            + " that has version 3");
+    assertChanges(
+        Service.of(Put.class)
+            .withTable(new StoredTable("jobs", Key.class, Optional.empty(), 0, 0))
+            .withVersion(2),
+        "table \"jobs\" was removed",
+        "timers \"jobs\" is new");
   }
 
   @Test
@@ -212,13 +231,17 @@ class ChangesTest {
   }
 
   @Test
-  void aDamagedDescriptionIsNoticed() {
+  void aDescriptionThatIsCutOffOrEditedApprovesNothing() {
     Service service = withRequests(Put.class, Get.class);
-    assertEquals(
-        "Line 27 of the description is invalid: \"=======\"",
-        assertThrows(
-                IllegalArgumentException.class,
-                () -> service.forbiddenChangesSince(RELEASED + "=======\n"))
-            .getMessage());
+    List<String> damaged =
+        new ArrayList<>(
+            List.of(RELEASED + "=======\n", RELEASED.replace("tries: int", "tries: long")));
+    RELEASED.lines().forEach(line -> damaged.add(RELEASED.replace(line + "\n", "")));
+    for (int length = 0; length < RELEASED.length() - 1; length++) {
+      damaged.add(RELEASED.substring(0, length));
+    }
+    for (String text : damaged) {
+      assertThrows(IllegalArgumentException.class, () -> service.forbiddenChangesSince(text), text);
+    }
   }
 }

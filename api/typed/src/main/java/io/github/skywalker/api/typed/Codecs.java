@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.GroupHandle;
+import io.github.skywalker.api.MachineTypes;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.NoOutputException;
 import io.github.skywalker.api.NodeException;
@@ -43,10 +44,11 @@ public final class Codecs<C, Q, R> {
   private final Codec<R> results;
   private final byte[] resultPrefix;
   private final byte[] refusalPrefix;
+  final Optional<MachineTypes> types;
 
   /** Combines three codecs. */
   public Codecs(Codec<C> commands, Codec<Q> queries, Codec<R> results) {
-    this(commands, queries, results, new byte[] {RESULT}, new byte[] {REFUSAL});
+    this(commands, queries, results, new byte[] {RESULT}, new byte[] {REFUSAL}, Optional.empty());
   }
 
   private Codecs(
@@ -54,12 +56,14 @@ public final class Codecs<C, Q, R> {
       Codec<Q> queries,
       Codec<R> results,
       byte[] resultPrefix,
-      byte[] refusalPrefix) {
+      byte[] refusalPrefix,
+      Optional<MachineTypes> types) {
     this.commands = requireNonNull(commands, "commands");
     this.queries = requireNonNull(queries, "queries");
     this.results = requireNonNull(results, "results");
     this.resultPrefix = resultPrefix;
     this.refusalPrefix = refusalPrefix;
+    this.types = types;
   }
 
   /**
@@ -76,7 +80,13 @@ public final class Codecs<C, Q, R> {
       throw new IllegalArgumentException(
           "The prefix of refusals must not be empty, or the start of the prefix of results");
     }
-    return new Codecs<>(commands, queries, results, result.clone(), refusal.clone());
+    return new Codecs<>(commands, queries, results, result.clone(), refusal.clone(), types);
+  }
+
+  /** Returns codecs whose machine has types; see {@link TypedMachine#machineTypes}. */
+  public Codecs<C, Q, R> withTypes(MachineTypes described) {
+    return new Codecs<>(
+        commands, queries, results, resultPrefix, refusalPrefix, Optional.of(described));
   }
 
   /** Returns codecs for one machine, whose check runs at the same time as its other calls. */
@@ -90,7 +100,8 @@ public final class Codecs<C, Q, R> {
         LockedCodec.of(queries, lock),
         LockedCodec.of(results, lock),
         resultPrefix,
-        refusalPrefix);
+        refusalPrefix,
+        types);
   }
 
   /** Returns a group of a node or a client, with the types of these codecs. */

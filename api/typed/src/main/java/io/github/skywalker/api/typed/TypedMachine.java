@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.CommandCheck;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.MachineTypes;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.RefusingMachine;
@@ -69,6 +70,12 @@ public abstract class TypedMachine<C, Q, R> implements QueryMachine, RefusingMac
   @Override
   public final Optional<CommandCheck> commandCheck() {
     return Optional.of(codecs::isCommand);
+  }
+
+  /** Returns the types of the codecs. Those of a service of records have some. */
+  @Override
+  public Optional<MachineTypes> machineTypes() {
+    return codecs.types;
   }
 
   @Override

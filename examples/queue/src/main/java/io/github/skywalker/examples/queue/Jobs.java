@@ -13,6 +13,7 @@ import io.github.skywalker.examples.queue.Request.Leased;
 import io.github.skywalker.examples.queue.Request.State;
 import io.github.skywalker.machine.tables.Row;
 import io.github.skywalker.machine.tables.Table;
+import io.github.skywalker.machine.tables.TableHistory;
 import io.github.skywalker.machine.tables.TableMachine;
 import io.github.skywalker.machine.tables.Timers;
 import java.time.Duration;
@@ -43,7 +44,7 @@ public final class Jobs extends TableMachine {
   private final Table<JobKey, Job> jobs = table("jobs", JobKey.class, Job.class);
   private final Table<Turn, Boolean> ready = table("ready", Turn.class, Boolean.class);
   private final Table<UrgentTurn, Boolean> urgent =
-      table("urgent", UrgentTurn.class, Boolean.class);
+      table(TableHistory.ofTable("urgent", UrgentTurn.class, Boolean.class).addedIn(1));
   private final Table<Tally, Long> counts = table("counts", Tally.class, Long.class);
   private final Timers<JobKey> due = timers("due", JobKey.class, this::endDelayOrLease);
 

@@ -10,6 +10,7 @@ import io.github.skywalker.api.CommandCheck;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FailedExecution;
+import io.github.skywalker.api.MachineTypes;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.RefusingMachine;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -282,6 +284,12 @@ public abstract class RocksMachine<C, Q, R>
     return typed.commandCheck();
   }
 
+  /** Returns the types of the codecs. Those of a service of records have some. */
+  @Override
+  public Optional<MachineTypes> machineTypes() {
+    return typed.machineTypes();
+  }
+
   /** Executes an instance that has a single command. */
   @Override
   public final byte[] execute(Execution execution) throws Exception {
@@ -434,16 +442,18 @@ public abstract class RocksMachine<C, Q, R>
 
   @Override
   public final Optional<Instant> wakeUpTime() {
-    if (!wakesUp) {
-      return Optional.empty();
-    }
+    return wakesUp ? readState(this::wakeUpTime) : Optional.empty();
+  }
+
+  /** Reads the state in a call that gets no reader, such as {@link MachineTypes#checkState}. */
+  protected final <T> T readState(Function<KeyValueReader, T> reader) {
     commits.lock.lock();
     Transaction state = new Transaction(database);
     try {
       database.requireUsable();
-      Optional<Instant> time = wakeUpTime(state);
+      T result = reader.apply(state);
       database.requireUsable(); // The subclass may have caught a failure of the disk.
-      return time;
+      return result;
     } finally {
       state.end();
       commits.lock.unlock();

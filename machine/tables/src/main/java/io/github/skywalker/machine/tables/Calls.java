@@ -1,6 +1,7 @@
 package io.github.skywalker.machine.tables;
 
 import static com.google.common.base.Preconditions.checkState;
+import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.CharMatcher;
 import io.github.skywalker.api.Effects;
@@ -11,6 +12,7 @@ import io.github.skywalker.api.records.ChangedValueException;
 import io.github.skywalker.api.records.Command;
 import io.github.skywalker.api.records.Query;
 import io.github.skywalker.api.records.Result;
+import io.github.skywalker.api.records.Service;
 import io.github.skywalker.api.typed.RefusedException;
 import java.time.Instant;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,8 +38,7 @@ final class Calls {
 
   /** The state of a machine during a wake-up. */
   interface Steps {
-    /** Returns the value of {@link Layout#NEXT_DUE}. */
-    byte @Nullable [] nextDue();
+    <T> T read(Function<Store, T> reader);
 
     /** Runs a step. If it throws, its changes are dropped, and the exception is passed on. */
     void change(Consumer<Store> step) throws Exception;
@@ -59,6 +61,10 @@ final class Calls {
     this.declared = declared;
   }
 
+  Service service() {
+    return declared.service();
+  }
+
   Transaction present() {
     checkState(
         present != null,
@@ -69,7 +75,7 @@ final class Calls {
   Result execute(Command<?> command, Execution execution, Store store) {
     groupVersion = execution.version();
     declared.service().requireVersion(command, groupVersion);
-    Transaction transaction = new Transaction(store, causeOf(execution));
+    Transaction transaction = new Transaction(store, groupVersion, causeOf(execution));
     present = transaction;
     try {
       Result result = declared.execute(command);
@@ -86,7 +92,7 @@ final class Calls {
   }
 
   Result answer(Query<?> query, Store store) {
-    present = new Transaction(store, null);
+    present = new Transaction(store, groupVersion, null);
     try {
       return declared.answer(query);
     } finally {
@@ -96,7 +102,8 @@ final class Calls {
 
   void takeReply(MessageReply reply, Execution execution, Store store) {
     groupVersion = execution.version();
-    change(new Transaction(store, causeOf(execution)), () -> declared.takeReply(reply));
+    change(
+        new Transaction(store, groupVersion, causeOf(execution)), () -> declared.takeReply(reply));
   }
 
   private static Transaction.Cause causeOf(Execution execution) {
@@ -114,20 +121,26 @@ final class Calls {
     }
   }
 
-  /** Returns the time of the first timer, for the value of {@link Layout#NEXT_DUE}. */
-  static Optional<Instant> timeOf(byte @Nullable [] nextDue) {
-    return nextDue == null
-        ? Optional.empty()
-        : Optional.of(Instant.ofEpochMilli(Layout.millisOfDue(nextDue)));
+  /** Returns the time of the first timer, or of the next step of a conversion. */
+  Optional<Instant> wakeUpTime(Store store) {
+    Optional<Instant> timer =
+        nextDue(store).map(due -> Instant.ofEpochMilli(Layout.millisOfDue(due)));
+    Optional<Instant> step = declared.conversion().nextStep(store, groupVersion);
+    return step.isEmpty() || (timer.isPresent() && timer.get().isBefore(step.get())) ? timer : step;
+  }
+
+  private static Optional<byte[]> nextDue(Store store) {
+    return Optional.ofNullable(store.get(Layout.NEXT_DUE));
   }
 
   /**
-   * Fires the first timers that are due, each in a step of its own.
+   * Fires the first timers that are due, each in a step of its own. After the last one, it makes a
+   * step of a conversion.
    *
    * @return whether further ones must fire before any other call. In format 8, they wait for the
    *     next instance.
    */
-  boolean fireTimers(Instant time, Effects effects, int format, Steps steps) throws Exception {
+  boolean wakeUp(Instant time, Effects effects, int format, Steps steps) throws Exception {
     Transaction.Cause cause = new Transaction.Cause(time, effects, Optional.empty(), format);
     Map<String, FiredTimers> byName = new TreeMap<>();
     DueTimers ahead = new DueTimers(time.toEpochMilli());
@@ -137,14 +150,14 @@ final class Calls {
         due != null && fired < TIMERS_PER_CALL && wakeUpBytes < Transaction.MAX_BYTES;
         fired++) {
       byte[] timer = Layout.timerOfDue(due);
-      String name = Layout.nameOf(timer);
+      String name = declared.timersOf(timer).table().last.stage.name();
       int savepoint = effects.savepoint();
       try {
-        steps.change(store -> fire(timer, new Transaction(store, cause, ahead)));
+        steps.change(store -> fire(timer, new Transaction(store, groupVersion, cause, ahead)));
         byName.merge(name, new FiredTimers(name, 1, 0, ""), FiredTimers::plus);
       } catch (RefusedException refusal) {
         effects.rollBack(savepoint);
-        steps.change(store -> postpone(timer, new Transaction(store, cause, ahead)));
+        steps.change(store -> postpone(timer, new Transaction(store, groupVersion, cause, ahead)));
         String reason = String.valueOf(refusal.getMessage());
         byName.merge(name, new FiredTimers(name, 0, 1, reason), FiredTimers::plus);
       }
@@ -161,19 +174,29 @@ final class Calls {
             CharMatcher.javaIsoControl().replaceFrom(timers.firstRefusal(), ' '));
       }
     }
+    Conversion conversion = declared.conversion();
+    if (due == null
+        && steps
+            .read(store -> conversion.nextStep(store, groupVersion))
+            .filter(next -> !next.isAfter(time))
+            .isPresent()) {
+      steps.change(store -> conversion.step(new Transaction(store, groupVersion, cause)));
+    }
     return due != null && format >= 9;
   }
 
   private static byte @Nullable [] firstDue(Instant time, Steps steps) {
-    byte[] next = steps.nextDue();
+    byte[] next = steps.read(Calls::nextDue).orElse(null);
     return next != null && Layout.millisOfDue(next) <= time.toEpochMilli() ? next : null;
   }
 
   private void fire(byte[] timer, Transaction transaction) {
-    Timers<?> timers = declared.timers(Layout.nameOf(timer));
+    Declarations.Stored found = declared.timersOf(timer);
     var _ = transaction.setTimer(timer, null);
     try {
-      change(transaction, () -> timers.fire(timer));
+      change(
+          transaction,
+          () -> requireNonNull(found.timers()).fire(found.form(), timer, groupVersion));
     } catch (ChangedValueException ofEventOrMessage) {
       throw new RefusedException(String.valueOf(ofEventOrMessage.getMessage()));
     } finally {

@@ -10,13 +10,9 @@ import io.github.skywalker.api.records.Query;
 import io.github.skywalker.api.records.Result;
 import io.github.skywalker.api.records.Service;
 import io.github.skywalker.api.typed.RefusedException;
-import java.lang.reflect.Type;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -26,14 +22,23 @@ import org.jspecify.annotations.Nullable;
  * first use checks that they are complete. They do not change afterwards.
  */
 final class Declarations {
+  /**
+   * One form of a table or of timers.
+   *
+   * @param timers null for a table
+   */
+  record Stored(Forms table, Form form, @Nullable Timers<?> timers) {}
+
   private final Class<?> machine;
-  private final Set<String> names = new HashSet<>();
-  private final Map<String, Table<?, ?>> tables = new HashMap<>();
-  private final Map<String, Timers<?>> timers = new HashMap<>();
+
+  /** By their stored names. */
+  private final Map<String, Stored> stored = new HashMap<>();
+
   private final Map<Class<?>, Function<Object, Result>> commands = new HashMap<>();
   private final Map<Class<?>, Function<Object, Result>> queries = new HashMap<>();
   private @Nullable Consumer<MessageReply> onReply;
   private Service service;
+  private Conversion conversion = Conversion.NONE;
   private volatile boolean isComplete;
 
   Declarations(Class<?> machine, Service service) {
@@ -45,20 +50,29 @@ final class Declarations {
     return machine.getName();
   }
 
-  void addTable(String name, Type key, Type value, Table<?, ?> added) {
-    addName(name, key, value);
-    tables.put(name, added);
-  }
-
-  private void addName(String name, Type key, Type value) {
+  /** Adds a table, or the forms of some timers. */
+  void addTable(Forms table, @Nullable Timers<?> timers) {
     requireIncomplete();
-    checkArgument(names.add(name), "%s declares the name \"%s\" twice", machineName(), name);
-    service = service.withTable(name, key, value);
-  }
-
-  void addTimers(String name, Type key, Timers<?> added) {
-    addName(name, key, Instant.class);
-    timers.put(name, added);
+    String name = table.last.stage.name();
+    checkArgument(
+        table.last.isTimers() == (timers != null),
+        "%s must pass a history of timers to the method timers, and one of a table to the method"
+            + " table; see \"%s\"",
+        machineName(),
+        name);
+    checkArgument(
+        stored.values().stream().noneMatch(other -> other.table.last.stage.name().equals(name)),
+        "%s declares the name \"%s\" twice",
+        machineName(),
+        name);
+    for (Form form : table.all) {
+      checkArgument(
+          stored.putIfAbsent(form.storedName(), new Stored(table, form, timers)) == null,
+          "%s declares the name \"%s\" twice",
+          machineName(),
+          form.stage.name());
+      service = service.withTable(form.description());
+    }
   }
 
   <C extends Command<R>, R extends @Nullable Object> void addCommand(
@@ -137,9 +151,15 @@ final class Declarations {
       requireFunctions(service.commands(), commands, "onCommand");
       requireFunctions(service.queries(), queries, "onQuery");
       StatelessFields.require(machine);
+      conversion = Conversion.of(stored.values());
       isComplete = true;
     }
     return service;
+  }
+
+  Conversion conversion() {
+    var _ = service();
+    return conversion;
   }
 
   private void requireFunctions(
@@ -174,21 +194,20 @@ final class Declarations {
     }
   }
 
-  @Nullable Table<?, ?> findTable(String name) {
-    return tables.get(name);
+  /** Returns the form of a stored row or timer; null if the machine does not declare it. */
+  @Nullable Stored find(byte[] key) {
+    Stored found = stored.get(Layout.nameOf(key));
+    return found != null && found.form.isTimers() == Layout.isTimer(key) ? found : null;
   }
 
-  @Nullable Timers<?> findTimers(String name) {
-    return timers.get(name);
-  }
-
-  Timers<?> timers(String name) {
-    Timers<?> found = timers.get(name);
+  /** Returns the form of a timer that is due. */
+  Stored timersOf(byte[] timer) {
+    Stored found = find(timer);
     checkState(
         found != null,
         "A timer of \"%s\" is due, and %s does not declare these timers. Start the node with a"
             + " release that declares them",
-        name,
+        Layout.nameOf(timer),
         machineName());
     return found;
   }

@@ -9,6 +9,13 @@ final class DerivedEntries {
   private final Digest digest = new Digest();
   private byte @Nullable [] nextDue;
 
+  /** The value of {@link Layout#IMPORTED_TYPES}; null if there is none. */
+  private final byte @Nullable [] types;
+
+  DerivedEntries(byte @Nullable [] types) {
+    this.types = types;
+  }
+
   /** Takes a row or a timer. Each key must come once. */
   void add(byte[] key, byte[] value, BiConsumer<byte[], byte[]> output) {
     digest.change(key, null, value);
@@ -19,10 +26,13 @@ final class DerivedEntries {
     }
   }
 
-  /** Passes on the last entry, and returns the digest. */
+  /** Passes on the last entries, and returns the digest. */
   byte[] end(BiConsumer<byte[], byte[]> output) {
     if (nextDue != null) {
       output.accept(Layout.NEXT_DUE, nextDue);
+    }
+    if (types != null) {
+      output.accept(Layout.IMPORTED_TYPES, types);
     }
     return digest.toBytes();
   }

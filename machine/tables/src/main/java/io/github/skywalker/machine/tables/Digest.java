@@ -56,6 +56,10 @@ final class Digest {
     sum += other.sum;
   }
 
+  long entries() {
+    return entries;
+  }
+
   boolean isZero() {
     return entries == 0 && sum == 0;
   }

@@ -2,15 +2,18 @@ package io.github.skywalker.machine.tables;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.primitives.Bytes;
 import io.github.skywalker.api.LogFormat;
 import io.github.skywalker.api.records.ChangedValueException;
 import io.github.skywalker.api.typed.RefusedException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Converts the keys of one table, or of one set of timers, to the keys of a {@link Store}. */
 final class KeyCodec<K> {
-  private final byte[] prefix;
+  final byte[] prefix;
   private final Class<K> type;
   private final KeyField key;
 
@@ -37,7 +40,8 @@ final class KeyCodec<K> {
       throw new IllegalStateException(
           String.format(
               "A key of \"%s\" needs version %s, and the group has version %s, so other replicas"
-                  + " may be unable to read it. Check groupVersion() before you use a new constant",
+                  + " may be unable to read it. Check groupVersion() before you use a new constant,"
+                  + " or a wider number",
               Layout.nameOf(prefix), out.version, groupVersion));
     }
     byte[] stored = out.toBytes();
@@ -107,6 +111,30 @@ final class KeyCodec<K> {
       }
     }
     return fields;
+  }
+
+  /** Returns the same fields under the name of this codec. */
+  byte[] withPrefix(byte[] other) {
+    int fields = Bytes.indexOf(other, (byte) 0) + 1;
+    return Bytes.concat(prefix, Arrays.copyOfRange(other, fields, other.length));
+  }
+
+  /**
+   * Returns the start of a key with so many fields, of which a record has several.
+   *
+   * @param start a key, or the bound of a range
+   * @return null if it does not have these fields whole
+   */
+  byte @Nullable [] firstFields(byte[] start, int count) {
+    KeyReader in = new KeyReader(start, prefix.length);
+    try {
+      for (KeyField field : key.leaves().subList(0, count)) {
+        var _ = field.read(in);
+      }
+    } catch (IllegalArgumentException incomplete) {
+      return null;
+    }
+    return Arrays.copyOf(start, in.position());
   }
 
   @SuppressWarnings("unchecked") // Class.cast does not accept the box of a primitive type.

@@ -7,10 +7,14 @@ import com.google.common.primitives.Primitives;
 import com.google.common.primitives.Shorts;
 import com.google.common.primitives.SignedBytes;
 import io.github.skywalker.api.records.RecordCodec;
+import io.github.skywalker.api.records.Removed;
 import io.github.skywalker.api.records.Since;
 import io.github.skywalker.api.records.StoredAs;
+import io.github.skywalker.api.records.Widened;
 import io.github.skywalker.api.typed.RefusedException;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -112,6 +116,13 @@ record KeyField(String path, Class<?> type, Coding coding, List<KeyField> parts)
     return coding.reader().apply(in);
   }
 
+  /** Returns the fields that are no records, in the order of the bytes. */
+  List<KeyField> leaves() {
+    return type.isRecord()
+        ? parts.stream().flatMap(part -> part.leaves().stream()).toList()
+        : List.of(this);
+  }
+
   /** Returns whether a value can stand for this field in a prefix. */
   boolean accepts(@Nullable Object value) {
     return value == null
@@ -127,7 +138,13 @@ record KeyField(String path, Class<?> type, Coding coding, List<KeyField> parts)
     List<KeyField> parts = new ArrayList<>();
     List<Method> accessors = new ArrayList<>();
     for (RecordComponent part : type.getRecordComponents()) {
-      parts.add(of(path + "." + part.getName(), Primitives.wrap(part.getType()), enclosing));
+      KeyField field = of(path + "." + part.getName(), Primitives.wrap(part.getType()), enclosing);
+      checkArgument(
+          annotationOf(part, Removed.class) == null,
+          "The key %s cannot be removed; convert the keys with a TableHistory",
+          field.path);
+      Widened widened = annotationOf(part, Widened.class);
+      parts.add(widened == null ? field : field.widenedFrom(widened));
       accessors.add(accessible(part.getAccessor(), type));
     }
     Constructor<?> constructor = accessible(constructorOf(type, accessors), type);
@@ -165,6 +182,35 @@ record KeyField(String path, Class<?> type, Coding coding, List<KeyField> parts)
               return areSame;
             });
     return new KeyField(path, type, coding, List.copyOf(parts));
+  }
+
+  /** Kotlin 1.9 puts an annotation on the field, and not the component. */
+  private static <A extends Annotation> @Nullable A annotationOf(
+      RecordComponent part, Class<A> kind) {
+    return Stream.<AnnotatedElement>concat(
+            Stream.of(part),
+            Stream.of(part.getDeclaringRecord().getDeclaredFields())
+                .filter(field -> field.getName().equals(part.getName())))
+        .flatMap(place -> Stream.ofNullable(place.getAnnotation(kind)))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** A lookup with the double 0.1 would miss the key of the float 0.1. */
+  private KeyField widenedFrom(Widened widened) {
+    checkArgument(
+        isInteger(type),
+        "The key %s is no integer, and cannot be widened; convert the keys with a TableHistory",
+        path);
+    Class<?> narrow = Primitives.wrap(widened.from());
+    int bits = narrow == Byte.class ? Byte.SIZE : narrow == Short.class ? Short.SIZE : Integer.SIZE;
+    BiConsumer<Object, KeyWriter> writer =
+        (value, out) -> {
+          long upper = ((Number) value).longValue() >> (bits - 1);
+          out.version = Math.max(out.version, upper == 0 || upper == -1 ? 0 : widened.since());
+          write(value, out);
+        };
+    return new KeyField(path, type, new Coding(writer, coding.reader()), parts);
   }
 
   /** Reads the field behind an accessor. A package that is exported, but not open, hides it. */

@@ -14,6 +14,10 @@ final class KeyReader {
     this.position = position;
   }
 
+  int position() {
+    return position;
+  }
+
   boolean hasMore() {
     return position < bytes.length;
   }

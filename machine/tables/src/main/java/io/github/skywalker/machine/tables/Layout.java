@@ -18,11 +18,14 @@ import java.util.regex.Pattern;
  * 'd' time 't' name 0 fields nothing; sorts the timers by their times
  * 'n'                        the first key that begins with 'd'
  * 'h'                        the {@link Digest}; only in RocksDB
+ * 'm'                        the {@link Conversion.Progress}
+ * 's'                        the description of the types that have written an imported state
  * </pre>
  *
- * <p>The first two kinds are the state, and the others can be computed from them. An entry contains
- * nothing of its group, such as a number for its table. Its fields can be read without their
- * classes. So all entries with a given first field can be found, and moved to another group.
+ * <p>The name of a converted {@link Form} ends with {@code @} and its version. The first two kinds
+ * are the state, and enter the digest. An entry contains nothing of its group, such as a number for
+ * its table. Its fields can be read without their classes. So all entries with a given first field
+ * can be found, and moved to another group.
  */
 final class Layout {
   private static final byte ROW = 'r';
@@ -32,8 +35,11 @@ final class Layout {
   static final byte[] DUE_END = {DUE + 1};
   static final byte[] NEXT_DUE = {'n'};
   static final byte[] DIGEST = {'h'};
+  static final byte[] CONVERSION = {'m'};
+  static final byte[] IMPORTED_TYPES = {'s'};
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
+  private static final Pattern STORED_NAME = Pattern.compile(NAME + "(@[0-9]{1,10})?");
 
   private Layout() {}
 
@@ -45,11 +51,14 @@ final class Layout {
     return prefix(TIMER, name);
   }
 
-  private static byte[] prefix(byte kind, String name) {
+  static void requireName(String name) {
     checkArgument(
         NAME.matcher(name).matches(),
         "The name \"%s\" must have 1 to 64 letters, digits, dots, hyphens or underscores",
         name);
+  }
+
+  private static byte[] prefix(byte kind, String name) {
     return ByteBuffer.allocate(name.length() + 2).put(kind).put(name.getBytes(US_ASCII)).array();
   }
 
@@ -57,11 +66,13 @@ final class Layout {
   static boolean isKnown(byte[] key) {
     if (key.length > 0 && isState(key)) {
       int end = Bytes.indexOf(key, (byte) 0);
-      return end > 0 && NAME.matcher(new String(key, 1, end - 1, US_ASCII)).matches();
+      return end > 0 && STORED_NAME.matcher(new String(key, 1, end - 1, US_ASCII)).matches();
     }
     return (key.length > 1 + Long.BYTES && key[0] == DUE)
         || Arrays.equals(key, NEXT_DUE)
-        || Arrays.equals(key, DIGEST);
+        || Arrays.equals(key, DIGEST)
+        || Arrays.equals(key, CONVERSION)
+        || Arrays.equals(key, IMPORTED_TYPES);
   }
 
   /** Returns whether an entry is a row or a timer. */

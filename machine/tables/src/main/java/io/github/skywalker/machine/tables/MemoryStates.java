@@ -41,22 +41,23 @@ final class MemoryStates implements TableStateBuilder.Sink {
   }
 
   @Override
-  public void finish() throws IOException {
+  public void finish(byte @Nullable [] types) throws IOException {
     checkState(!trees.isEmpty(), "The builder is finished or closed");
     List<EntryTree> all = List.copyOf(trees);
     trees.clear();
     for (int i = 0; i < all.size(); i++) {
-      write(all.get(i), shards == 0 ? directory : EntryFile.createShard(directory, i, shards));
+      write(
+          all.get(i), types, shards == 0 ? directory : EntryFile.createShard(directory, i, shards));
     }
   }
 
-  private static void write(EntryTree given, Path to) throws IOException {
+  private static void write(EntryTree given, byte @Nullable [] types, Path to) throws IOException {
     EntryTree whole = given.copy();
     BiConsumer<byte[], byte[]> output =
         (key, value) -> {
           var _ = whole.replace(key, value);
         };
-    DerivedEntries derived = new DerivedEntries();
+    DerivedEntries derived = new DerivedEntries(types);
     List<Entry> page = given.page(new byte[0], END, false, PAGE_ENTRIES);
     while (!page.isEmpty()) {
       page.forEach(entry -> derived.add(entry.key(), entry.value(), output));

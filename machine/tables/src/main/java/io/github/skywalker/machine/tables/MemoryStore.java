@@ -56,8 +56,8 @@ final class MemoryStore implements Store, Calls.Steps, Checkpoint {
   }
 
   @Override
-  public byte @Nullable [] nextDue() {
-    return tree.get(Layout.NEXT_DUE);
+  public <T> T read(Function<Store, T> reader) {
+    return reader.apply(this);
   }
 
   @Override
@@ -76,6 +76,11 @@ final class MemoryStore implements Store, Calls.Steps, Checkpoint {
     byte[] former = tree.replace(key, value);
     undo = new Undo(key, former, undo);
     return former;
+  }
+
+  @Override
+  public long entries() {
+    return digest.entries();
   }
 
   @Override

@@ -113,7 +113,7 @@ public final class Range<K, V> implements Iterable<Row<K, V>> {
 
   /** Reads growing pages. The size of a page does not affect the result. */
   private final class Rows implements Iterator<Row<K, V>> {
-    private final Transaction transaction = table.transaction();
+    private final Transaction transaction = table.calls.present();
     private Range<K, V> rest = Range.this;
     private Store.Page page = new Store.Page(List.of(), false);
     private int position;
@@ -131,7 +131,7 @@ public final class Range<K, V> implements Iterable<Row<K, V>> {
     @Override
     @SuppressWarnings("ReferenceEquality")
     public boolean hasNext() {
-      checkState(table.transaction() == transaction, "An iterator is valid only during its call");
+      checkState(table.calls.present() == transaction, "An iterator is valid only during its call");
       if (isPromised) {
         return true;
       }
@@ -151,7 +151,7 @@ public final class Range<K, V> implements Iterable<Row<K, V>> {
         byte[] last = page.entries().get(position - 1).key();
         rest = isDescending ? rest.endingBefore(last) : rest.startingAt(Layout.after(last));
       }
-      page = transaction.store.page(rest.from, rest.to, isDescending, pageRows);
+      page = table.forms.page(transaction, rest.from, rest.to, isDescending, pageRows);
       position = 0;
       pageRows = Math.min(MAX_PAGE_ROWS, 4 * pageRows);
     }

@@ -89,6 +89,11 @@ final class RocksStore implements Store {
   }
 
   @Override
+  public long entries() {
+    return Digest.of(state.get(Layout.DIGEST)).entries();
+  }
+
+  @Override
   public void addToDigest(Digest changes) {
     Digest digest = Digest.of(state.get(Layout.DIGEST));
     digest.add(changes);

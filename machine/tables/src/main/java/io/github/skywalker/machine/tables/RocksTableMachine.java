@@ -6,6 +6,7 @@ import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.FiredTimers;
+import io.github.skywalker.api.MachineTypes;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.records.Command;
 import io.github.skywalker.api.records.Query;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +40,6 @@ import org.jspecify.annotations.Nullable;
 public final class RocksTableMachine extends RocksMachine<Command<?>, Query<?>, Result> {
   private final TableMachine machine;
   private final Calls calls;
-
-  /** The value of {@link Layout#NEXT_DUE} at the last call of {@link #wakeUpTime}. */
-  private byte @Nullable [] nextDue;
 
   /** The step of a wake-up that runs now; null if there is none. */
   private @Nullable Consumer<Store> step;
@@ -85,8 +84,8 @@ public final class RocksTableMachine extends RocksMachine<Command<?>, Query<?>, 
     }
 
     @Override
-    public void finish() throws IOException {
-      rows.finish(DerivedRows::new);
+    public void finish(byte @Nullable [] types) throws IOException {
+      rows.finish(() -> new DerivedRows(new DerivedEntries(types)));
     }
 
     @Override
@@ -95,9 +94,7 @@ public final class RocksTableMachine extends RocksMachine<Command<?>, Query<?>, 
     }
   }
 
-  private static final class DerivedRows implements RocksStateBuilder.Derivation {
-    private final DerivedEntries entries = new DerivedEntries();
-
+  private record DerivedRows(DerivedEntries entries) implements RocksStateBuilder.Derivation {
     @Override
     public void add(Row row, Consumer<Row> output) {
       entries.add(row.key(), row.value(), (key, value) -> output.accept(new Row(key, value)));
@@ -138,6 +135,21 @@ public final class RocksTableMachine extends RocksMachine<Command<?>, Query<?>, 
   @Override
   public int version() {
     return machine.version();
+  }
+
+  @Override
+  public Optional<MachineTypes> machineTypes() {
+    return Optional.of(
+        new TableTypes(machine.storedRows) {
+          @Override
+          Checked read(Function<Store, Checked> reader) {
+            return readStore(reader);
+          }
+        });
+  }
+
+  private <T> T readStore(Function<Store, T> reader) {
+    return readState(state -> reader.apply(new RocksStore(state)));
   }
 
   @Override
@@ -183,7 +195,7 @@ public final class RocksTableMachine extends RocksMachine<Command<?>, Query<?>, 
   /** Also compares the order of the timers with the timers, since no digest contains it. */
   @Override
   protected boolean areIntact(Iterator<Row> rows) {
-    DerivedEntries derived = new DerivedEntries();
+    DerivedEntries derived = new DerivedEntries(null);
     Digest wrongOrder = new Digest();
     BiConsumer<byte[], byte[]> expect = (key, value) -> wrongOrder.change(key, value, null);
     byte[] stored = null;
@@ -202,8 +214,7 @@ public final class RocksTableMachine extends RocksMachine<Command<?>, Query<?>, 
 
   @Override
   protected Optional<Instant> wakeUpTime(KeyValueReader state) {
-    nextDue = state.get(Layout.NEXT_DUE);
-    return Calls.timeOf(nextDue);
+    return calls.wakeUpTime(new RocksStore(state));
   }
 
   @Override
@@ -220,14 +231,14 @@ public final class RocksTableMachine extends RocksMachine<Command<?>, Query<?>, 
   /** Makes each timer a wake-up of the superclass, so that a refusal drops only its changes. */
   @Override
   public boolean wakeUpStep(Instant time, Effects effects, int format) throws Exception {
-    return calls.fireTimers(
+    return calls.wakeUp(
         time,
         effects,
         format,
         new Calls.Steps() {
           @Override
-          public byte @Nullable [] nextDue() {
-            return wakeUpTime().isPresent() ? nextDue : null;
+          public <T> T read(Function<Store, T> reader) {
+            return readStore(reader);
           }
 
           @Override

@@ -33,6 +33,9 @@ interface Store {
     var _ = replace(key, value);
   }
 
+  /** Returns the number of all rows and timers before the call. */
+  long entries();
+
   /** Adds the changes of the call to the digest. It is the last step of the call. */
   void addToDigest(Digest changes);
 }

@@ -1,6 +1,7 @@
 package io.github.skywalker.machine.tables;
 
 import static com.google.common.base.Preconditions.checkState;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.util.Arrays;
@@ -8,10 +9,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decodes the stored keys, rows and timers with the types that a machine declares. Thread: apply
- * loop.
+ * Decodes the stored keys, rows and timers with the types that a machine declares, and tries the
+ * conversions that they still need. Thread: apply loop.
  */
-record StoredRows(Declarations declared) {
+record StoredRows(Declarations declared, Calls calls) {
   private static final int PAGE_ENTRIES = 256;
 
   /** A step ends after so many bytes. */
@@ -53,32 +54,49 @@ record StoredRows(Declarations declared) {
     if (!Layout.isKnown(key)) {
       throw new UnfitException(
           "The state has an entry that is no row of a table. Write it with a TableStateBuilder");
+    } else if (Arrays.equals(key, Layout.IMPORTED_TYPES)) {
+      requireFit(new String(entry.value(), UTF_8));
+      return false;
     } else if (!Layout.isState(key)) {
       return false;
     }
     String name = Layout.nameOf(key);
-    Table<?, ?> table = Layout.isTimer(key) ? null : declared.findTable(name);
-    Timers<?> timers = Layout.isTimer(key) ? declared.findTimers(name) : null;
+    Declarations.Stored found = declared.find(key);
+    if (found == null) {
+      throw new UnfitException(
+          String.format(
+              "The state has %s \"%s\", which %s does not declare. Declare that name with its"
+                  + " stored types, in a TableHistory if it is renamed or removed",
+              Layout.isTimer(key) ? "the timers" : "rows of the table",
+              name,
+              declared.machineName()));
+    }
+    Form form = found.form();
+    int version = calls.groupVersion;
     try {
-      if (table != null) {
-        requireFindable(table.keys, key);
-        var _ = table.decode(entry.value());
-      } else if (timers != null) {
-        requireFindable(timers.keys, key);
+      requireFindable(form.keys, key);
+      if (form.isTimers()) {
         checkState(entry.value().length == Long.BYTES, "A timer of \"%s\" has no time", name);
       } else {
-        throw new UnfitException(
-            String.format(
-                "The state has %s \"%s\", which %s does not declare. Declare that name, with its"
-                    + " stored types",
-                Layout.isTimer(key) ? "the timers" : "rows of the table",
-                name,
-                declared.machineName()));
+        var _ = form.decode(entry.value(), version);
       }
+      found.table().requireConvertible(form, entry, version);
     } catch (RuntimeException unfit) { // Also from a constructor or an accessor.
       throw new UnfitException(String.valueOf(unfit.getMessage()));
     }
     return true;
+  }
+
+  private void requireFit(String description) throws UnfitException {
+    List<String> conflicts;
+    try {
+      conflicts = declared.service().types().conflictsWith(description);
+    } catch (IllegalArgumentException damaged) {
+      conflicts = List.of(String.valueOf(damaged.getMessage()));
+    }
+    if (!conflicts.isEmpty()) {
+      throw new UnfitException("The state was written with other types: " + conflicts.getFirst());
+    }
   }
 
   /** A lookup encodes its key, so it would miss an entry whose key has other bytes now. */

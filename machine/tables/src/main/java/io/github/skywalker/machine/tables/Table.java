@@ -2,7 +2,6 @@ package io.github.skywalker.machine.tables;
 
 import io.github.skywalker.api.records.RecordCodec;
 import io.github.skywalker.api.typed.RefusedException;
-import java.io.IOException;
 import java.util.Optional;
 
 /**
@@ -20,47 +19,53 @@ import java.util.Optional;
  * @param <V> the type of the values
  */
 public final class Table<K, V> {
-  private final Calls calls;
-  private final String name;
-  private final RecordCodec<V> values;
-
+  final Calls calls;
+  final Forms forms;
   final KeyCodec<K> keys;
 
   /** Counts the changes, so that an iterator can tell whether its page is current. */
   long changes;
 
-  Table(Calls calls, String name, Class<K> key, RecordCodec<V> values) {
+  @SuppressWarnings("unchecked") // The history ends with these types.
+  Table(Calls calls, TableHistory<K, V> history) {
     this.calls = calls;
-    this.name = name;
-    this.keys = new KeyCodec<>(Layout.prefixOfTable(name), key);
-    this.values = values;
+    this.forms = new Forms(history);
+    this.keys = (KeyCodec<K>) forms.last.keys;
   }
 
   /** Returns the value of a key; empty if it has none. */
   public Optional<V> get(K key) {
-    byte[] value = transaction().store.get(keys.encode(key));
+    byte[] value = forms.get(calls.present(), keys.encode(key));
     return value == null ? Optional.empty() : Optional.of(decode(value));
   }
 
   /** Returns whether a key has a value. */
   public boolean contains(K key) {
-    return transaction().store.get(keys.encode(key)) != null;
+    return forms.get(calls.present(), keys.encode(key)) != null;
   }
 
   /**
    * Sets the value of a key.
    *
-   * @throws IllegalStateException if the key or the value needs a higher version than the group has
+   * @throws IllegalStateException if the table, the key or the value needs a higher version than
+   *     the group has
    */
   public void put(K key, V value) {
-    var _ = transaction().setRow(keys.encodeToStore(key, calls.groupVersion), encode(value));
+    Transaction transaction = calls.present();
+    int version = transaction.version;
+    byte[] stored = forms.keyToStore(key, version);
+    byte[] bytes = encode(value, version, transaction.cause().format() >= 9);
+    if (forms.isLastActiveIn(version)) {
+      forms.last.requireKnownIn(value, version);
+    }
+    forms.put(transaction, stored, bytes);
     changes++;
   }
 
   /** Deletes the row of a key, and returns whether it has existed. */
   public boolean delete(K key) {
     changes++;
-    return transaction().setRow(keys.encode(key), null);
+    return forms.delete(calls.present(), keys.encode(key));
   }
 
   /** Returns all rows. */
@@ -90,48 +95,23 @@ public final class Table<K, V> {
     return new Range<>(this, prefix, Layout.endOfPrefix(prefix), false);
   }
 
-  Transaction transaction() {
-    Transaction transaction = calls.present();
-    keys.checkStored(transaction.store);
-    return transaction;
-  }
-
-  /** Encodes a value without regard to the version of a group. */
+  /** Encodes a value for a group with the version of this release. */
   byte[] encodeAny(V value) {
-    return bytesOf(value, false);
+    return encode(value, Integer.MAX_VALUE, false);
   }
 
-  private byte[] bytesOf(V value, boolean limitsFields) {
+  private byte[] encode(V value, int version, boolean limitsFields) {
+    RecordCodec<Object> values = forms.last.values(version);
     try {
-      return limitsFields ? values.encodeToStore(value, calls.groupVersion) : values.encode(value);
+      return limitsFields ? values.encodeToStore(value, version) : values.encode(value);
     } catch (IllegalArgumentException invalid) {
       throw new RefusedException(
-          "A row of \"" + name + "\" cannot be stored: " + invalid.getMessage());
+          "A row of \"" + forms.last.stage.name() + "\" cannot be stored: " + invalid.getMessage());
     }
   }
 
-  private byte[] encode(V value) {
-    byte[] bytes = bytesOf(value, calls.present().cause().format() >= 9);
-    int version = calls.groupVersion;
-    if (values.version() > version && values.versionOf(value) > version) {
-      throw new IllegalStateException(
-          String.format(
-              "A row of \"%s\" needs version %s, and the group has version %s, so other replicas"
-                  + " may be unable to read it. Check groupVersion() before you use a new field",
-              name, values.versionOf(value), version));
-    }
-    return bytes;
-  }
-
+  @SuppressWarnings("unchecked") // The history ends with these types.
   V decode(byte[] value) {
-    try {
-      return values.decode(value);
-    } catch (IOException | RuntimeException unfit) { // Also a refusal by a constructor.
-      throw new IllegalStateException(
-          String.format(
-              "A stored row of \"%s\" is no %s: %s. Start the node with a release that can read it",
-              name, values.type().getTypeName(), unfit.getMessage()),
-          unfit);
-    }
+    return (V) forms.last.decode(value, calls.groupVersion);
   }
 }

@@ -6,12 +6,12 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FiredTimers;
+import io.github.skywalker.api.MachineTypes;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.records.Command;
 import io.github.skywalker.api.records.Query;
-import io.github.skywalker.api.records.RecordCodec;
 import io.github.skywalker.api.records.Result;
 import io.github.skywalker.api.records.Service;
 import io.github.skywalker.api.records.TypeOf;
@@ -69,30 +69,31 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
     super(service.codecs());
     this.declared = new Declarations(getClass(), service);
     this.calls = new Calls(declared);
-    this.storedRows = new StoredRows(declared);
+    this.storedRows = new StoredRows(declared, calls);
     this.memory = new MemoryStore(storedRows);
   }
 
   /* Declarations. */
 
   /**
-   * Declares a table. Later releases must keep its name and the type of its keys.
+   * Declares a table. A later release adds or changes one with a {@link TableHistory}.
    *
    * @param name up to 64 letters, digits, dots, hyphens and underscores; unique in the machine
    * @throws IllegalArgumentException if the name or a type is not allowed
    */
   protected final <K, V> Table<K, V> table(String name, Class<K> key, Class<V> value) {
-    return table(name, key, RecordCodec.of(value));
+    return table(TableHistory.ofTable(name, key, value));
   }
 
   /** Declares a table whose values have a generic type, such as a list. */
   protected final <K, V> Table<K, V> table(String name, Class<K> key, TypeOf<V> value) {
-    return table(name, key, RecordCodec.of(value));
+    return table(TableHistory.ofTable(name, key, value));
   }
 
-  private <K, V> Table<K, V> table(String name, Class<K> key, RecordCodec<V> values) {
-    Table<K, V> table = new Table<>(calls, name, key, values);
-    declared.addTable(name, key, values.type(), table);
+  /** Declares a table that a version has added or changed. */
+  protected final <K, V> Table<K, V> table(TableHistory<K, V> history) {
+    Table<K, V> table = new Table<>(calls, history);
+    declared.addTable(table.forms, null);
     return table;
   }
 
@@ -102,8 +103,13 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
    * @param onDue gets the key of each timer that fires
    */
   protected final <K> Timers<K> timers(String name, Class<K> key, Consumer<K> onDue) {
-    Timers<K> timers = new Timers<>(calls, name, key, requireNonNull(onDue, "onDue"));
-    declared.addTimers(name, key, timers);
+    return timers(TableHistory.ofTimers(name, key), onDue);
+  }
+
+  /** Declares timers that a version has added or changed. */
+  protected final <K> Timers<K> timers(TableHistory<K, Void> history, Consumer<K> onDue) {
+    Timers<K> timers = new Timers<>(calls, history, requireNonNull(onDue, "onDue"));
+    declared.addTable(timers.forms, timers);
     return timers;
   }
 
@@ -182,6 +188,17 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
   }
 
   @Override
+  public final Optional<MachineTypes> machineTypes() {
+    return Optional.of(
+        new TableTypes(storedRows) {
+          @Override
+          Checked read(Function<Store, Checked> reader) {
+            return reader.apply(memory);
+          }
+        });
+  }
+
+  @Override
   public final void onGroupVersion(int version) {
     calls.groupVersion = version;
   }
@@ -209,7 +226,7 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
 
   @Override
   public final Optional<Instant> wakeUpTime() {
-    return Calls.timeOf(memory.nextDue());
+    return calls.wakeUpTime(memory);
   }
 
   @Override
@@ -225,7 +242,7 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
 
   @Override
   public final boolean wakeUpStep(Instant time, Effects effects, int format) throws Exception {
-    return calls.fireTimers(time, effects, format, memory);
+    return calls.wakeUp(time, effects, format, memory);
   }
 
   @Override

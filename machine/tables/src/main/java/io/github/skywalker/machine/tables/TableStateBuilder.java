@@ -34,10 +34,14 @@ public final class TableStateBuilder implements Closeable {
     /** Sets an entry. The key of its shard is null for a single group. */
     void put(byte @Nullable [] shardKey, byte[] key, byte[] value) throws IOException;
 
-    void finish() throws IOException;
+    /** Writes the states, with a description of their types unless that is null. */
+    void finish(byte @Nullable [] types) throws IOException;
   }
 
   private final Sink sink;
+
+  /** The machine of the rows; null until the first one. */
+  private @Nullable Calls machine;
 
   TableStateBuilder(Sink sink) {
     this.sink = sink;
@@ -88,7 +92,7 @@ public final class TableStateBuilder implements Closeable {
 
   /** Writes the state. Without this call, {@link #close} leaves the directory empty. */
   public void finish() throws IOException {
-    sink.finish();
+    sink.finish(machine == null ? null : machine.service().describe().getBytes(UTF_8));
   }
 
   @Override
@@ -116,12 +120,14 @@ public final class TableStateBuilder implements Closeable {
         throw new RefusedException(
             "A row of \"" + Layout.nameOf(stored) + "\" exceeds 15 MiB; divide it");
       }
+      machine = table.calls;
       sink.put(shardKey, stored, bytes);
     }
 
     /** Sets the timer of a key. If its time has passed, it fires when the group begins. */
     public <K> void set(Timers<K> timers, K key, Instant time) throws IOException {
       long millis = Timers.millisOf(time, Instant.EPOCH);
+      machine = timers.calls;
       sink.put(
           shardKey, timers.keys.encodeToStore(key, Integer.MAX_VALUE), Longs.toByteArray(millis));
     }

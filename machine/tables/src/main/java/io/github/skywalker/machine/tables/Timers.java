@@ -27,13 +27,16 @@ public final class Timers<K> {
 
   private static final Duration LONGEST = Duration.ofMillis(Long.MAX_VALUE / 2);
 
-  private final Calls calls;
+  final Calls calls;
+  final Forms forms;
   final KeyCodec<K> keys;
   private final Consumer<K> onDue;
 
-  Timers(Calls calls, String name, Class<K> key, Consumer<K> onDue) {
+  @SuppressWarnings("unchecked") // The history ends with this type.
+  Timers(Calls calls, TableHistory<K, Void> history, Consumer<K> onDue) {
     this.calls = calls;
-    this.keys = new KeyCodec<>(Layout.prefixOfTimers(name), key);
+    this.forms = new Forms(history);
+    this.keys = (KeyCodec<K>) forms.last.keys;
     this.onDue = onDue;
   }
 
@@ -42,9 +45,9 @@ public final class Timers<K> {
    * A time that the group has reached already counts as its next millisecond.
    */
   public void set(K key, Instant time) {
-    Transaction transaction = transaction();
+    Transaction transaction = calls.present();
     long millis = millisOf(time, transaction.cause().time());
-    var _ = transaction.setTimer(keys.encodeToStore(key, calls.groupVersion), millis);
+    forms.put(transaction, forms.keyToStore(key, transaction.version), Longs.toByteArray(millis));
   }
 
   static long millisOf(Instant time, Instant now) {
@@ -56,30 +59,27 @@ public final class Timers<K> {
 
   /** Like the other {@code set}, with a delay from the time of the group. Any delay is allowed. */
   public void set(K key, Duration delay) {
-    Instant now = transaction().cause().time();
+    Instant now = calls.present().cause().time();
     set(key, delay.isNegative() ? now : delay.compareTo(LONGEST) > 0 ? LAST : now.plus(delay));
   }
 
   /** Cancels the timer of a key, and returns whether it was set. */
   public boolean cancel(K key) {
-    return transaction().setTimer(keys.encode(key), null);
+    return forms.delete(calls.present(), keys.encode(key));
   }
 
   /** Returns the time of the timer of a key; empty if none is set. */
   public Optional<Instant> get(K key) {
-    byte[] millis = transaction().store.get(keys.encode(key));
+    byte[] millis = forms.get(calls.present(), keys.encode(key));
     return millis == null
         ? Optional.empty()
         : Optional.of(Instant.ofEpochMilli(Longs.fromByteArray(millis)));
   }
 
-  private Transaction transaction() {
-    Transaction transaction = calls.present();
-    keys.checkStored(transaction.store);
-    return transaction;
-  }
-
-  void fire(byte[] timer) {
-    onDue.accept(keys.decode(timer));
+  /** Calls the function for a stored timer, unless these timers are removed. */
+  void fire(Form form, byte[] timer, int version) {
+    if (!forms.last.hasEndedIn(version)) {
+      onDue.accept(keys.decode(forms.last.keyFrom(form, timer)));
+    }
   }
 }

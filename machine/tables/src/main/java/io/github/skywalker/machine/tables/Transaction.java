@@ -32,6 +32,12 @@ final class Transaction {
 
   final Store store;
 
+  /** The version of the group. */
+  final int version;
+
+  /** Null until it is needed. */
+  private Conversion.@Nullable Progress progress;
+
   /** Null in a query. */
   private final @Nullable Cause cause;
 
@@ -47,11 +53,12 @@ final class Transaction {
 
   private final List<byte[]> removedDue = new ArrayList<>(0);
 
-  Transaction(Store store, @Nullable Cause cause) {
-    this(store, cause, null);
+  Transaction(Store store, int version, @Nullable Cause cause) {
+    this(store, version, cause, null);
   }
 
-  Transaction(Store store, @Nullable Cause cause, @Nullable DueTimers dueTimers) {
+  Transaction(Store store, int version, @Nullable Cause cause, @Nullable DueTimers dueTimers) {
+    this.version = version;
     this.dueTimers = dueTimers;
     this.store = store;
     this.cause = cause;
@@ -60,6 +67,14 @@ final class Transaction {
   Cause cause() {
     checkState(cause != null, "A query cannot change the state, and has no time; use a command");
     return cause;
+  }
+
+  /** Returns the progress of the conversion before the call. */
+  Conversion.Progress progress() {
+    if (progress == null) {
+      progress = Conversion.Progress.of(store);
+    }
+    return progress;
   }
 
   /** Sets a row, or deletes it if the value is null. Returns whether it has existed. */

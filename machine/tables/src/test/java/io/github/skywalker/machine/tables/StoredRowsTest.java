@@ -141,8 +141,17 @@ final class StoredRowsTest {
     assertRefused(
         "no lookup finds it",
         all -> all.rows("sizes", LowerName.class, Size.class).due("due", Long.class));
+  }
+
+  /** The keys of both types would decode. */
+  @Test
+  void theBuilderStoresTheDescriptionOfItsTypes() {
+    record Label(String label) {}
     assertRefused(
-        "A stored key of \"due\"",
+        "written with other types: key of table \"sizes\".text was removed or renamed",
+        all -> all.rows("sizes", Label.class, Size.class).due("due", Long.class));
+    assertRefused(
+        "key of timers \"due\" has changed from long to int",
         all -> all.rows("sizes", Name.class, Size.class).due("due", Integer.class));
   }
 
@@ -150,7 +159,7 @@ final class StoredRowsTest {
   void aNameThatTheMachineDoesNotDeclareIsFound() {
     assertRefused(
         "rows of the table \"sizes\"", all -> all.due("sizes", Name.class).due("due", Long.class));
-    assertRefused("the timers \"due\"", all -> all.rows("sizes", Name.class, Size.class));
+    assertRefused("timers \"due\"", all -> all.rows("sizes", Name.class, Size.class));
   }
 
   @Test

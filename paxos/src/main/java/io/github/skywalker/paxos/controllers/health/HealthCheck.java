@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -62,6 +63,11 @@ public final class HealthCheck {
     /** Whether the node serves requests only while this replica works. */
     default boolean isRequired(ReadOnlyGroup group) {
       return true;
+    }
+
+    /** Whether the cluster has deleted a group. */
+    default boolean isDeleted(int group) {
+      return false;
     }
 
     /** Returns whether a node is expected to keep its replicas. */
@@ -137,6 +143,12 @@ public final class HealthCheck {
   private volatile Managed managed = NO_CLUSTER;
 
   /**
+   * The groups whose types this release does not fit, with the reasons. An entry outlasts the
+   * replacement of its replica, because the rollout must not continue. Rule U9.
+   */
+  private final Map<Integer, String> unfit = new ConcurrentSkipListMap<>();
+
+  /**
    * Creates the check of a node.
    *
    * @param facts the state of the node and its peers, on which the health of each group depends
@@ -170,12 +182,21 @@ public final class HealthCheck {
     if (group == null) {
       return false;
     }
+    var _ = isUnfit(group);
     GroupFacts facts = factsOf(group);
     return !facts.on(self).machinesRun()
         || group.life().isInDispute()
         || group.mayAwaitVersions()
         || isBehind(group, facts)
         || judge(group, facts).fault() != null;
+  }
+
+  private boolean isUnfit(ReadOnlyGroup group) {
+    String why = group.whyUnfit();
+    if (why != null) {
+      unfit.put(group.id(), why);
+    }
+    return why != null;
   }
 
   private static boolean isBehind(ReadOnlyGroup group, GroupFacts facts) {
@@ -218,7 +239,7 @@ public final class HealthCheck {
     GroupFacts facts = factsOf(group);
     Verdict verdict = judge(group, facts);
     Fault fault = verdict.fault();
-    if (fault == null) {
+    if (isUnfit(group) || fault == null) {
       return Optional.empty();
     }
     // A managed replica tries a command again, and its group may turn out to be broken.
@@ -257,6 +278,9 @@ public final class HealthCheck {
       first = suspects.findFirst(id -> required(id).flatMap(this::examine).filter(blocks));
       first.ifPresent(cases::add);
     }
+    unfit.keySet().removeIf(managed::isDeleted);
+    unfit.forEach((group, why) ->
+        cases.add(new Case(List.of(group), new Finding(ProblemKind.HALTED, why), false, true)));
     boolean isFit = first.isEmpty() && cases.stream().allMatch(Case::isFit) && !hasNodeEnded();
     if (isFit) {
       hasBeenFit = true;
@@ -277,7 +301,10 @@ public final class HealthCheck {
     Assessment now = assess(false);
     for (Case each : now.cases) {
       if (each.isFinal) {
-        throw new NodeException(Status.HALTED, "A group has " + each.finding.reason());
+        throw new NodeException(
+            Status.HALTED,
+            (unfit.containsValue(each.finding.reason()) ? "In a group, " : "A group has ")
+                + each.finding.reason());
       }
     }
     return now.isReady;

@@ -64,6 +64,8 @@ public record Symptoms(
       note.accept(Fault.REFUSES, view.haltReason() != null);
       note.accept(Fault.NO_TIME, group.awaitsTime());
       note.accept(Fault.NO_VERSIONS, group.awaitsVersions());
+      note.accept(
+          Fault.CHECKS_STATE, !hasBeenFit && !life.isStopped() && group.checkedRows().isPresent());
       note.accept(Fault.HANGS, group.status().hangsForLong() && facts.has(ReplicaFacts::executes));
     }
     return found;
@@ -153,6 +155,10 @@ public record Symptoms(
       case NO_VERSIONS -> "the new group is about to rise to the versions of its machines";
       case NO_FULL_MEMBER -> "no full member works, and a witness cannot lead";
       case LAGS -> "this node has not caught up yet";
+      case CHECKS_STATE ->
+          "this release has a higher version, and first checks that it can use the stored rows: "
+              + group.checkedRows().orElse(0)
+              + " so far";
       case HANGS -> "a call of a machine has not returned here, while another member executes";
       case MISSED ->
           "the group cannot spare another member, because this replica does not work: "

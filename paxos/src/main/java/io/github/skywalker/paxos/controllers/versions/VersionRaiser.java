@@ -9,6 +9,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.VersionRaise;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.GroupVersions;
 import io.github.skywalker.paxos.group.GroupView;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -22,7 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Proposes the entries that raise the versions of machines, by itself or for an operator. It
- * watches only the groups that are below the versions of this node. Rule U3.
+ * watches only the groups that are below the versions of this node, or lack the description of
+ * their types. Rules U3, U9.
  *
  * <p>Thread: heartbeat loop, unless a method says otherwise.
  */
@@ -36,6 +38,9 @@ public final class VersionRaiser {
   private final int self;
   private final Map<Integer, Group> open;
   private final Set<Integer> watched = new LinkedHashSet<>();
+
+  /** Whether the groups have been looked at since they can store descriptions. */
+  private boolean storesTypes;
 
   /** Thread: any. */
   private final Set<Integer> raising = ConcurrentHashMap.newKeySet();
@@ -53,12 +58,18 @@ public final class VersionRaiser {
   }
 
   private static boolean mustWatch(Group group) {
-    return group.versions().canRise()
-        && (group.options().autoRaiseVersions() || group.versions().isNew());
+    GroupVersions versions = group.versions();
+    return versions.areTypesPending()
+        || (versions.canRise() && (group.options().autoRaiseVersions() || versions.isNew()));
   }
 
   /** Raises the versions that can rise. Called after each heartbeat. */
   public void check() {
+    if (!storesTypes
+        && open.values().stream().limit(1).anyMatch(any -> any.versions().storesTypes())) {
+      storesTypes = true;
+      open.values().forEach(this::changed);
+    }
     for (Iterator<Integer> ids = watched.iterator();
         ids.hasNext() && raising.size() < MAX_AT_ONCE; ) {
       int id = ids.next();
@@ -67,6 +78,7 @@ public final class VersionRaiser {
         ids.remove();
         continue;
       }
+      group.advanceTypes();
       VersionRaise raise = isInCharge(group) ? group.versions().possibleRaise() : null;
       if (raise != null && raising.add(id)) {
         propose(group, raise, result -> raising.remove(id)); // A later check repeats a failure.
@@ -111,12 +123,13 @@ public final class VersionRaiser {
   }
 
   private static void propose(Group group, VersionRaise raise, ProposeCallback callback) {
+    boolean rises = !group.view().versions().covers(raise.versions());
     group
         .proposals()
         .raiseVersions(
             raise,
             result -> {
-              if (result.status() == Status.OK) {
+              if (result.status() == Status.OK && rises) {
                 log.info("Group {} has risen to {}.", group.readOnly().label(), raise.versions());
               }
               callback.done(result);

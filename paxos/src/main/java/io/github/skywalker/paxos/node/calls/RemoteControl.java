@@ -264,7 +264,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
 
   @Override
   public List<MachineVersion> versions(int group) {
-    return groups.find(group).versions().describe();
+    return groups.find(group).readOnly().describeVersions();
   }
 
   @Override

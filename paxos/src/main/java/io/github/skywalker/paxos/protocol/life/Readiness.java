@@ -27,6 +27,8 @@ public final class Readiness {
     /** A machine has hung for a long time, while another member executes. */
     HANGS(ProblemKind.OTHER),
     LAGS(ProblemKind.LAGS),
+    /** A release with a higher version has not read the whole state yet. Rule U10. */
+    CHECKS_STATE(ProblemKind.LAGS),
     /** See {@link GroupFacts#misses}. */
     MISSED(ProblemKind.REFUSES);
 

@@ -66,6 +66,8 @@ public final class HeartbeatCodec {
               .setWaits(mark.condition() == StateCondition.WAITING_IN_DISPUTE)
               .setFault(fault(mark.condition()))
               .addAllVersions(write(mark.versions()))
+              .setTypes(mark.versions().types())
+              .setUnchecked(mark.versions().isUnchecked())
               .setHosting(io.github.skywalker.proto.Hosting.valueOf(mark.hosting().name())));
     }
     for (Heartbeats.Advance advance : beat.advances()) {
@@ -144,7 +146,7 @@ public final class HeartbeatCodec {
     }
     List<Heartbeats.GroupProgress> marks = new ArrayList<>(in.getMarksCount());
     // Most groups have equal versions, and share one report.
-    Map<List<MachineVersionMark>, VersionReport> reports = new HashMap<>();
+    Map<List<?>, VersionReport> reports = new HashMap<>();
     for (GroupMark mark : in.getMarksList()) {
       marks.add(
           new Heartbeats.GroupProgress(
@@ -157,9 +159,11 @@ public final class HeartbeatCodec {
               mark.getFounders(),
               hosting(mark),
               mark.getFastFailover(),
-              mark.getVersionsCount() == 0
+              mark.getVersionsCount() == 0 && mark.getTypes() == 0
                   ? VersionReport.NONE
-                  : reports.computeIfAbsent(mark.getVersionsList(), HeartbeatCodec::readVersions),
+                  : reports.computeIfAbsent(
+                      List.of(mark.getVersionsList(), mark.getTypes(), mark.getUnchecked()),
+                      _ -> readVersions(mark)),
               mark.getMachinesStopped(),
               condition(mark),
               mark.getStoredUpTo()));
@@ -223,14 +227,18 @@ public final class HeartbeatCodec {
         roundTrips);
   }
 
-  private static VersionReport readVersions(List<MachineVersionMark> marks) {
+  private static VersionReport readVersions(GroupMark group) {
     Map<Integer, Integer> supported = new TreeMap<>();
     Map<Integer, Integer> reached = new TreeMap<>();
-    for (MachineVersionMark mark : marks) {
+    for (MachineVersionMark mark : group.getVersionsList()) {
       supported.put(mark.getMachine(), mark.getSupported());
       reached.put(mark.getMachine(), mark.getReached());
     }
-    return new VersionReport(MachineVersions.of(supported), MachineVersions.of(reached));
+    return new VersionReport(
+        MachineVersions.of(supported),
+        MachineVersions.of(reached),
+        group.getTypes(),
+        group.getUnchecked());
   }
 
   private static GroupMark.Fault fault(StateCondition condition) {

@@ -6,6 +6,7 @@ import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.MachineScope;
+import io.github.skywalker.api.MachineTypes;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.RefusingMachine;
 import io.github.skywalker.api.StateDigest;
@@ -150,6 +151,11 @@ public final class HostedMachine implements QueryMachine {
   @Override
   public Optional<CommandCheck> commandCheck() {
     return Optional.empty();
+  }
+
+  @Override
+  public Optional<MachineTypes> machineTypes() {
+    return machine.machineTypes();
   }
 
   @Override

@@ -1,0 +1,184 @@
+package io.github.skywalker.machine.tables;
+
+import static com.google.common.base.Preconditions.checkState;
+
+import com.google.common.primitives.Longs;
+import io.github.skywalker.machine.tables.TableHistory.Stage;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shows the entries of one table, or of one set of timers, as if all had its last {@link Form}.
+ *
+ * <p>New entries are stored in the <em>active</em> form, which is that of the group's version.
+ * Earlier forms have entries until the {@link Conversion} has moved them. A key is in at most one
+ * form. Thread: apply loop.
+ */
+@SuppressWarnings("ReferenceEquality") // Each form is one object.
+final class Forms {
+  /** In the order of their versions. */
+  final List<Form> all;
+
+  final Form last;
+
+  /** The highest version that adds or converts the table, or removes one of its fields; else 0. */
+  private final int lastChange;
+
+  Forms(TableHistory<?, ?> history) {
+    List<Stage> stages = history.stages;
+    List<Form> forms = new ArrayList<>();
+    for (int i = 0; i < stages.size(); i++) {
+      int until = i + 1 < stages.size() ? stages.get(i + 1).since() : history.removedIn;
+      forms.add(new Form(stages.get(i), i == 0 ? null : forms.getLast(), until));
+    }
+    this.all = List.copyOf(forms);
+    this.last = forms.getLast();
+    this.lastChange =
+        Math.max(
+            last.stage.since(),
+            last.isTimers() ? 0 : last.values(0).lastRemovalUpTo(Integer.MAX_VALUE));
+  }
+
+  /** Returns the form of a version; null if the table is not added yet, or is removed. */
+  @Nullable Form activeIn(int version) {
+    Form form = last;
+    while (form != null && form.stage.since() > version) {
+      form = form.former;
+    }
+    return form == null || form.hasEndedIn(version) ? null : form;
+  }
+
+  boolean isLastActiveIn(int version) {
+    return activeIn(version) == last;
+  }
+
+  /** Returns the forms that can have entries, the active one first. */
+  private List<Form> live(Transaction transaction) {
+    if (all.size() == 1) {
+      last.keys.checkStored(transaction.store);
+      return activeIn(transaction.version) == null ? List.of() : all;
+    }
+    Conversion.Progress progress = transaction.progress();
+    List<Form> live = new ArrayList<>(2);
+    // After a start, a query can find a state on disk that is ahead of the group's version.
+    Form form = activeIn(Math.max(transaction.version, progress.target()));
+    for (; form != null && !form.hasEndedIn(progress.done()); form = form.former) {
+      live.add(form);
+    }
+    return live;
+  }
+
+  /** Returns the value of a key; null if it has none. */
+  byte @Nullable [] get(Transaction transaction, byte[] key) {
+    for (Form form : live(transaction)) {
+      byte[] stored = form == last ? key : last.keyIn(form, key);
+      byte[] value = stored == null ? null : transaction.store.get(stored);
+      if (value != null) {
+        return form == last ? value : last.valueFrom(form, value, transaction.version);
+      }
+    }
+    return null;
+  }
+
+  /** See {@link Store#page}. */
+  Store.Page page(
+      Transaction transaction, byte[] from, byte[] to, boolean isDescending, int limit) {
+    List<Form> live = live(transaction);
+    return live.size() == 1 && live.getFirst() == last
+        ? transaction.store.page(from, to, isDescending, limit)
+        : new MergedPage(transaction, last, from, to, isDescending, limit).of(live);
+  }
+
+  /** Deletes the entry of a key, and returns whether it has existed. */
+  boolean delete(Transaction transaction, byte[] key) {
+    var _ = transaction.cause();
+    boolean hasExisted = false;
+    List<Form> live = live(transaction);
+    for (Form form : live) {
+      byte[] stored = form == last ? key : last.keyIn(form, key);
+      if (stored != null && (form == live.getFirst() || transaction.store.get(stored) != null)) {
+        hasExisted |= set(transaction, stored, null);
+      }
+    }
+    return hasExisted;
+  }
+
+  /**
+   * Stores an entry, unless the table is removed.
+   *
+   * @throws IllegalStateException if the release of the group's version could not read it
+   */
+  void put(Transaction transaction, byte[] key, byte[] value) {
+    var _ = transaction.cause();
+    int version = transaction.version;
+    if (last.hasEndedIn(version)) {
+      return;
+    }
+    List<Form> live = live(transaction);
+    checkState(
+        !live.isEmpty(),
+        "\"%s\" is added in version %s, and the group has version %s, so other replicas may lack"
+            + " it. Check groupVersion() before you store anything in it",
+        last.stage.name(),
+        all.getFirst().stage.since(),
+        version);
+    Form active = live.getFirst();
+    Entry stored =
+        active == last ? new Entry(key, value) : inFormerForm(key, value, active, version);
+    if (version < lastChange) {
+      requireConvertible(active, stored, version);
+    }
+    var _ = set(transaction, stored.key(), stored.value());
+    for (Form form : live.subList(1, live.size())) {
+      byte[] former = last.keyIn(form, key);
+      if (former != null && transaction.store.get(former) != null) {
+        var _ = set(transaction, former, null);
+      }
+    }
+  }
+
+  /** Throws unless the conversions to all later versions can take a stored entry. */
+  void requireConvertible(Form form, Entry entry, int version) {
+    Form active = activeIn(version);
+    if (lastChange > 0 && !last.hasEndedIn(version)) {
+      checkState(
+          active != null && active.stage.since() >= form.stage.since(),
+          "The state has rows of \"%s\" from before its version %s. Declare the table without"
+              + " addedIn",
+          form.stage.name(),
+          form.stage.since());
+      last.requireConvertible(form, entry, active, version);
+    }
+  }
+
+  private Entry inFormerForm(byte[] key, byte[] value, Form active, int version) {
+    byte[] formerKey = last.keyIn(active, key);
+    byte[] formerValue = last.valueIn(active, value, version);
+    checkState(
+        formerKey != null && Arrays.equals(last.valueFrom(active, formerValue, version), value),
+        "A key or a row of \"%s\" cannot be stored in the types of version %s, which the group has,"
+            + " so other replicas could not read it. Check groupVersion() before you store such a"
+            + " one",
+        last.stage.name(),
+        version);
+    var _ = active.keys.encodeToStore(active.keys.decode(formerKey), version);
+    if (!active.isTimers()) {
+      active.requireKnownIn(active.decode(formerValue, version), version);
+    }
+    return new Entry(formerKey, formerValue);
+  }
+
+  /** Sets a row or a timer, or deletes it if the value is null. Returns whether it has existed. */
+  static boolean set(Transaction transaction, byte[] key, byte @Nullable [] value) {
+    return Layout.isTimer(key)
+        ? transaction.setTimer(key, value == null ? null : Longs.fromByteArray(value))
+        : transaction.setRow(key, value);
+  }
+
+  /** Encodes a key that is to be stored. {@link #put} checks the version of an earlier form. */
+  byte[] keyToStore(Object key, int version) {
+    return last.keys.encodeToStore(key, isLastActiveIn(version) ? version : Integer.MAX_VALUE);
+  }
+}
