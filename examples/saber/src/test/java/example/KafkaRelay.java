@@ -92,8 +92,10 @@ public final class KafkaRelay implements FeedListener {
     }
   }
 
+  /** Waits for Kafka, because the cluster tells a deletion only until this call has returned. */
   @Override
-  public void onDeleted(String group) {
+  public void onDeleted(String group) throws Exception {
     confirmed.remove(group);
+    kafka.send(new ProducerRecord<>(topic, group, null)).get();
   }
 }

@@ -90,6 +90,9 @@ final class KafkaRelayTest {
         killUnderLoad(node, "south");
         killUnderLoad(node, "west");
         failAtALargeRecord(node);
+        node.control().catalog().deleteGroup("south").join();
+        create(node, "south");
+        emit(node, "south", "of the new group");
 
         startRelay("");
         for (String group : emitted.keySet()) {
@@ -155,6 +158,10 @@ final class KafkaRelayTest {
   }
 
   private static void take(ConsumerRecord<String, String> record, List<String> events) {
+    if (record.value() == null) {
+      events.clear();
+      return;
+    }
     assertEquals("echo", new String(record.headers().lastHeader("key").value(), UTF_8));
     String position = new String(record.headers().lastHeader("position").value(), UTF_8);
     long number = FeedPosition.parse(position).number();
