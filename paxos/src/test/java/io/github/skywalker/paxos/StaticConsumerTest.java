@@ -21,14 +21,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The named consumers of a static group that is restored. Rule O12. */
 @NullMarked
 @VirtualTime
 final class StaticConsumerTest {
-  private static final List<String> CONSUMERS = List.of("older", "younger");
+  private boolean usesMaster;
 
   private final Member self = new Member(1, "127.0.0.1", TestBed.current().freePort());
 
@@ -36,6 +37,7 @@ final class StaticConsumerTest {
     GroupOptions group =
         GroupOptions.builder(0)
             .membership(Membership.founding(List.of(self)))
+            .useMaster(usesMaster)
             .machine(new TallyMachine())
             .build();
     Node node =
@@ -63,13 +65,17 @@ final class StaticConsumerTest {
     }
   }
 
-  @Test
-  void eachConsumerLearnsOfEachRestore(@TempDir Path directory) throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void eachConsumerLearnsOfEachRestore(boolean hasMaster, @TempDir Path directory)
+      throws Exception {
+    usesMaster = hasMaster;
+    List<String> consumers = hasMaster ? List.of("older", "younger") : List.of("older");
     Path backup = directory.resolve("backup");
     try (Node node = start(directory, "first")) {
       consume(node, "older");
       ClusterBackup.of(node).writeTo(backup);
-      for (String consumer : CONSUMERS) {
+      for (String consumer : consumers) {
         consume(node, consumer);
       }
     }
@@ -79,7 +85,7 @@ final class StaticConsumerTest {
       }
       backup = directory.resolve("backup of " + cluster);
       try (Node node = start(directory, cluster)) {
-        for (String consumer : CONSUMERS) {
+        for (String consumer : consumers) {
           FeedSubscription next = node.feeds().group(0).forConsumer(consumer).listen(_ -> {});
           assertEquals(Reason.HISTORY_CHANGED, TallyCluster.endOf(next).reason());
           consume(node, consumer);

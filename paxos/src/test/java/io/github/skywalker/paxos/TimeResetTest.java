@@ -18,6 +18,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.backup.Restore;
 import io.github.skywalker.paxos.controllers.time.TimeCheck;
+import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.util.LogLines;
 import java.nio.file.Path;
@@ -114,6 +115,28 @@ final class TimeResetTest {
       assertTrue(executesNewRequests(node));
       assertEquals(Status.OK, request(node, early).status());
       assertEquals(1, Collections.frequency(machine.executed, "request " + early));
+    }
+  }
+
+  @Test
+  void aRequestThatWasForgottenBeforeAResetIsRefusedWhenItsDateComes() throws Exception {
+    Duration ahead = Duration.ofMinutes(25);
+    Duration retention = Duration.ofMinutes(11);
+    try (TestCluster cluster = new TestCluster(directory, 1, 3).withStableMasters()) {
+      setClocks(cluster, ahead.toMillis());
+      Node node = cluster.startFounders().node(1);
+      node.ready().join();
+      RequestId early = new RequestId(cluster.world(1).clock().wallMillis(), 1);
+      assertEquals(Status.OK, request(node, early).status());
+      VirtualBed.pass(retention);
+      RequestId next = new RequestId(cluster.world(1).clock().wallMillis(), 2);
+      assertEquals(Status.OK, request(node, next).status());
+
+      setClocks(cluster, 0);
+      reset(node);
+      VirtualBed.pass(ahead.minus(retention).plusMinutes(1));
+      assertEquals(Status.TIMEOUT, request(node, early).status());
+      assertTrue(executesNewRequests(node));
     }
   }
 

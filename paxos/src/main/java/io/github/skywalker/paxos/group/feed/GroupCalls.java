@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  * Thread: any.
  */
 public final class GroupCalls {
-  private static final int FORMAT_WITH_CLAIMS = 9;
+  static final int FORMAT_WITH_CLAIMS = 9;
 
   private final Group group;
   private final FeedState feed;

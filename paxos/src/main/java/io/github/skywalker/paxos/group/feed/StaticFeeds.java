@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.group.feed;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
@@ -20,7 +22,9 @@ import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Member;
 import io.github.skywalker.util.CallbackFuture;
+import io.github.skywalker.util.Checksum;
 import io.github.skywalker.util.RunLoop;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
@@ -77,26 +81,40 @@ public final class StaticFeeds implements Destinations<Integer>, Requester {
       }
       Executor callbacks = resources.loops().callbacks();
       return CallbackFuture.following(
-          serve(group, call.build()).whenCompleteAsync((answer, failure) -> {}, callbacks),
+          serve(group, call.build(), resources.options().clusterName())
+              .whenCompleteAsync((answer, failure) -> {}, callbacks),
           callbacks);
     };
   }
 
-  /** The base of the fencing tokens identifies the history of a static group. Rule O12. */
-  private static CompletableFuture<FeedAnswer> serve(Group group, FeedCall call) {
+  /**
+   * The base of the fencing tokens identifies the history of a static group. One without a master
+   * has only the name of its cluster, which each restore changes. Rule O12.
+   */
+  private static CompletableFuture<FeedAnswer> serve(Group group, FeedCall call, String cluster) {
     if (!call.hasRegister() && !call.hasCommit()) {
       return GroupCalls.serve(group, call, 0);
     }
     return GroupCalls.rowOf(group, call.getRegister())
         .thenCompose(stored -> {
           GroupView view = group.view();
-          if (group.options().useMaster() && view.master().isEmpty()) {
+          boolean hasMaster = group.options().useMaster();
+          if (hasMaster && view.master().isEmpty()) {
             throw GroupCalls.notActive(group);
           }
-          return call.hasRegister() && stored.getHistory() != view.tokenBase()
+          long history = hasMaster ? view.tokenBase() : historyWithoutMaster(group, cluster);
+          boolean isComparable = hasMaster || (history != 0 && stored.getHistory() != 0);
+          return call.hasRegister() && isComparable && stored.getHistory() != history
               ? GroupCalls.historyChanged("restored, recovered or imported")
-              : GroupCalls.serve(group, call, view.tokenBase());
+              : GroupCalls.serve(group, call, history);
         });
+  }
+
+  /** Groups store the result, so the function must never change. Nodes of 0.8.0 store 0. */
+  private static long historyWithoutMaster(Group group, String cluster) {
+    return group.finalizedFormat() < GroupCalls.FORMAT_WITH_CLAIMS
+        ? 0
+        : ByteBuffer.wrap(Checksum.sha256().digest(cluster.getBytes(UTF_8))).getLong() | 1;
   }
 
   private static CompletableFuture<FeedAnswer> query(Group group, FeedCall call) {
