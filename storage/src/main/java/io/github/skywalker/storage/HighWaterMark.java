@@ -3,9 +3,11 @@ package io.github.skywalker.storage;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,8 +16,10 @@ import org.slf4j.LoggerFactory;
  * The file {@code mark}, which stores the number of a batch that was synced. A log that ends before
  * this batch has lost its newest segment, which the segments alone would not show.
  *
- * <p>The file is updated in the background from time to time, and not for each batch. It has two
- * slots that are written in turn, so that one of them survives a crash.
+ * <p>Two slots are written and synced in the background from time to time. They are used in turn,
+ * so that one of them survives a crash. A third slot is written after the sync of each batch, and
+ * is not synced. It outlasts a kill, and so tells damage in the last batch from an interrupted
+ * write. A power cut can only leave an older number in it. Rule X1.
  *
  * <p>When the log is closed, the file also stores the groups of the last segment. If the end of
  * that segment is lost while the log is closed, only these groups are affected.
@@ -25,6 +29,8 @@ final class HighWaterMark {
   private static final String NAME = "mark";
   private static final long MAGIC = 0x534B594D41524B01L;
   private static final int SLOT_BYTES = 4096;
+  private static final int DURABLE_SLOTS = 2;
+  private static final long NEWEST_AT = (long) DURABLE_SLOTS * SLOT_BYTES;
   private static final int USED_BYTES = 8 + 8 + 8 + 1;
 
   /** The position of the last segment in a slot. Earlier versions write and read less than this. */
@@ -71,6 +77,12 @@ final class HighWaterMark {
   /** Whether the file is closed, or can no longer be written. */
   private boolean stopped;
 
+  /** Writes the third slot without the lock, which is held during syncs. Thread: the log writer. */
+  private Disk.@Nullable DiskFile unsynced;
+
+  private final ByteBuffer newest = ByteBuffer.allocate(USED_BYTES + 4);
+  private boolean hasWarned;
+
   private HighWaterMark(Disk.DiskFile file, long dataIdHash) {
     this.file = file;
     this.dataIdHash = dataIdHash;
@@ -81,12 +93,13 @@ final class HighWaterMark {
     boolean fresh = !disk.exists(path);
     HighWaterMark mark = new HighWaterMark(disk.open(path), dataIdHash);
     if (fresh) {
-      mark.file.write(ByteBuffer.allocate(2 * SLOT_BYTES), 0);
+      mark.file.write(ByteBuffer.allocate((DURABLE_SLOTS + 1) * SLOT_BYTES), 0);
       mark.file.force();
       disk.syncDirectory(directory);
     } else {
       mark.load(path);
     }
+    mark.unsynced = disk.open(path);
     return mark;
   }
 
@@ -105,7 +118,7 @@ final class HighWaterMark {
 
   private void load(Path path) throws IOException {
     boolean blank = true;
-    for (int slot = 0; slot < 2; slot++) {
+    for (int slot = 0; slot <= DURABLE_SLOTS; slot++) {
       ByteBuffer read = ByteBuffer.allocate(SLOT_BYTES);
       file.read(read, (long) slot * SLOT_BYTES);
       read.flip();
@@ -126,7 +139,7 @@ final class HighWaterMark {
       SyncedBatch found = new SyncedBatch(batch, read.get(24) != 0, lastSegment(read, batch));
       if (found.isNewerThan(highest)) {
         highest = found;
-        next = 1 - slot;
+        next = slot < DURABLE_SLOTS ? 1 - slot : next;
       }
     }
     if (highest == null && !blank) {
@@ -184,9 +197,7 @@ final class HighWaterMark {
       return;
     }
     ByteBuffer bytes = ByteBuffer.allocate(SLOT_BYTES);
-    bytes.putLong(MAGIC).putLong(dataIdHash).putLong(now.batch).put((byte) (now.empty ? 1 : 0));
-    int crc = BatchFormat.crcOf(bytes, 0, USED_BYTES);
-    bytes.putInt(crc);
+    putBatch(bytes, now.batch, now.empty);
     if (now.last != null) {
       putLastSegment(bytes, now.last, now.batch);
     }
@@ -205,8 +216,38 @@ final class HighWaterMark {
     }
   }
 
+  /**
+   * Notes a batch after its sync, and before its acknowledgements. The log continues after an
+   * error. Thread: the log writer.
+   */
+  @NotInlined
+  void noteSynced(long batch, boolean empty) {
+    putBatch(newest.clear(), batch, empty);
+    try {
+      Objects.requireNonNull(unsynced).write(newest.clear(), NEWEST_AT);
+    } catch (IOException e) {
+      if (!hasWarned) {
+        hasWarned = true;
+        log.warn(
+            "The file log/mark cannot be written: {}. Damage in the last batch of the log may look"
+                + " like an interrupted write. Check the disk.",
+            ExceptionText.rawMessage(e));
+      }
+    }
+  }
+
+  private void putBatch(ByteBuffer slot, long batch, boolean empty) {
+    slot.putLong(MAGIC).putLong(dataIdHash).putLong(batch).put((byte) (empty ? 1 : 0));
+    int crc = BatchFormat.crcOf(slot, 0, USED_BYTES);
+    slot.putInt(crc);
+  }
+
   synchronized void close() throws IOException {
     stopped = true;
-    file.close();
+    try (file) {
+      if (unsynced != null) {
+        unsynced.close();
+      }
+    }
   }
 }

@@ -446,6 +446,9 @@ public final class Journal implements LogStore {
     long synced = nextBatch - 1;
     syncedBatch = synced;
     HighWaterMark written = mark;
+    if (written != null) {
+      written.noteSynced(synced, endsEmpty);
+    }
     if (markDue && written != null) {
       markDue = false;
       HighWaterMark.SyncedBatch reached = new HighWaterMark.SyncedBatch(synced, endsEmpty);

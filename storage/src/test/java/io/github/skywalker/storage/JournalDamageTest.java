@@ -100,7 +100,8 @@ class JournalDamageTest {
     write(journal, value(1, 1, "a"));
     write(journal, value(1, 2, "lost"));
     long lost = journal.newestBatch();
-    write(journal, value(1, 3, "torn"));
+    journal.append(List.of(value(1, 3, "torn")));
+    fixture.disk.kill();
     Path file = fixture.segments().get(0);
     fixture.flip(file, fixture.batches(file).get(2).recordsEnd() - 1);
     fixture.flip(file, fixture.batches(file).get(3).recordsEnd() - 1);
@@ -428,7 +429,7 @@ class JournalDamageTest {
   void anIncompleteLastBatchAffectsNoGroup() throws IOException {
     Journal journal = fixture.open();
     write(journal, value(1, 1, "a"));
-    write(journal, value(1, 2, "torn"));
+    journal.append(List.of(value(1, 2, "torn")));
     Path file = fixture.segments().get(0);
     List<BatchFormat.Header> batches = fixture.batches(file);
     int end = batches.get(batches.size() - 1).recordsEnd() - 3;
@@ -439,6 +440,30 @@ class JournalDamageTest {
     assertEquals(Map.of(), opened.damage());
     assertNull(opened.damageOf(1));
     assertEquals(1, opened.last(1));
+  }
+
+  @Test
+  void damageInTheLastBatchIsFoundIfTheProcessWasKilledAfterItsSync() throws IOException {
+    for (boolean isWholeBatch : new boolean[] {false, true}) {
+      JournalFixture each = new JournalFixture(1);
+      Journal journal = each.open();
+      write(journal, value(1, 1, "a"));
+      each.background.runAll();
+      long forces = each.disk.forces();
+      write(journal, value(1, 2, "acknowledged"));
+      assertEquals(forces + 1, each.disk.forces());
+      each.disk.kill();
+      each.background.drop();
+      Path file = each.segments().get(0);
+      BatchFormat.Header last = each.batches(file).getLast();
+      int from = isWholeBatch ? last.offset() : last.recordsEnd() - 3;
+      each.disk.damage(file, bytes -> zeroed(bytes, from, bytes.length));
+
+      Journal opened = each.open();
+
+      assertTrue(String.valueOf(opened.damageOf(1)).contains("Batch " + last.number()));
+      assertEquals(isWholeBatch, opened.damageOf(2) != null, "a group without a record");
+    }
   }
 
   @Test
@@ -566,7 +591,7 @@ class JournalDamageTest {
       JournalFixture each = new JournalFixture(8);
       Journal journal = each.open();
       write(journal, value(0, 1, "a"));
-      write(journal, new LogRecord(0, LogRecord.Kind.VALUE, 2, new byte[shift], theirs));
+      journal.append(List.of(new LogRecord(0, LogRecord.Kind.VALUE, 2, new byte[shift], theirs)));
       Path file = each.segments().get(0);
       List<BatchFormat.Header> batches = each.batches(file);
       each.disk.kill();

@@ -149,7 +149,7 @@ class JournalTest {
         fixture.upkeep(journal);
       }
     }
-    write(journal, value(0, 1_001, "not marked as synced"));
+    journal.append(List.of(value(0, 1_001, "not synced")));
     fixture.disk.kill();
     fixture.background.drop();
     Map<Path, Integer> reads = new TreeMap<>();

@@ -180,7 +180,7 @@ class LogToolTest {
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "leaves files open")
   void anIncompleteLastWriteIsNotDamage() throws IOException {
     RealNode node = RealNode.open(data);
-    write(node.journal, value(2, 61, "last"));
+    node.journal.append(List.of(value(2, 61, "last")));
     node.kill();
     Path torn = null;
     long newest = 0;

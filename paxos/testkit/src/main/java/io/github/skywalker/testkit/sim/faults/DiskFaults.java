@@ -91,9 +91,14 @@ final class DiskFaults {
         });
   }
 
-  /** Flips a few bits on a disk. */
+  /** Flips a few bits on a disk, or kills its node and flips one in the last batch. */
   void rot(SplittableRandom random, Host host) {
-    if (mayDamage(host)) {
+    if (mayDamage(host) && host.isUp() && random.nextInt(3) == 0) {
+      trace.event(host.id(), "is killed, and its last batch rots");
+      host.kill();
+      host.storage().silentFaults().rotLastBatch();
+      crashes.startLater(random, host);
+    } else if (mayDamage(host)) {
       int bits = 1 + random.nextInt(3);
       trace.event(host.id(), "%d bits rot", bits);
       for (int i = 0; i < bits; i++) {

@@ -387,6 +387,7 @@ public final class Host {
 
   /** Cuts the power of the host. */
   public void cutPower() {
+    disk.silentFaults().powerIsCut();
     endProcess();
     disk.crash();
     clock.restart(origin());

@@ -12,9 +12,9 @@ import java.util.SplittableRandom;
 
 /**
  * Simulates disk faults that return no error: misdirected and short writes, wrong reads, and
- * flipped bits. The node must detect all of them, with one exception: the log does not promise to
- * detect damage to its very last batch. Therefore the batch that was synced last is never damaged.
- * If the newest write went wrong and the host then crashes, the disk is not used again.
+ * flipped bits. The node must detect all of them, with one exception: the newest batch looks like
+ * an interrupted write if the note of its sync is lost too, by a power cut or a failed write. Such
+ * a disk is not used again.
  */
 public final class SilentDiskFaults implements DiskCorruption {
 
@@ -36,6 +36,10 @@ public final class SilentDiskFaults implements DiskCorruption {
   private WriteFault next;
   private boolean lastIsWrong;
   private boolean lastBatchIsWrong;
+
+  /** Whether the file {@code mark} has failed to take the note of the last sync, or has lost it. */
+  private boolean lacksNote;
+
   private boolean damaged;
   private boolean misreading;
   private boolean returnedWrongPage;
@@ -65,7 +69,12 @@ public final class SilentDiskFaults implements DiskCorruption {
 
   /** Returns whether a crash at this moment may lose a vote without being detected. */
   boolean mayLoseVote() {
-    return lastBatchIsWrong;
+    return lastBatchIsWrong && lacksNote;
+  }
+
+  /** Notes that the unsynced writes may be lost now. */
+  void powerIsCut() {
+    lacksNote = true;
   }
 
   /** Makes one of the next writes to the log go wrong. */
@@ -98,6 +107,7 @@ public final class SilentDiskFaults implements DiskCorruption {
       return;
     }
     lastWritten = null;
+    lacksNote = true;
     if (!lastIsWrong) {
       lastBatchIsWrong = false;
       lastSynced = last;
@@ -108,6 +118,7 @@ public final class SilentDiskFaults implements DiskCorruption {
   @Override
   public FileRange written(FileRange meant) {
     if (!isSegment(meant.file())) {
+      lacksNote &= !(meant.file().endsWith("mark") && meant.position() == 2 * PAGE_BYTES);
       return meant;
     }
     lastWritten = meant;
@@ -195,6 +206,30 @@ public final class SilentDiskFaults implements DiskCorruption {
     damaged = true;
     try {
       disk.damage(last.file(), bytes -> Arrays.copyOf(bytes, Math.min(end, bytes.length)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Flips a bit at the end of the batch that was synced last, after the kill of the process. */
+  public void rotLastBatch() {
+    FileRange last = lastSynced;
+    if (last == null || lacksNote || !disk.exists(last.file())) {
+      return;
+    }
+    figures.count("last batches rotten");
+    damaged = true;
+    lastBatchIsWrong = true;
+    try {
+      // The range has whole pages, of which the batch may fill only a small part.
+      byte[] content = disk.contentOf(last.file());
+      int end = (int) Math.min(content.length, last.position() + last.length());
+      while (end > last.position() && content[end - 1] == 0) {
+        end--;
+      }
+      if (end > last.position()) {
+        disk.flipBit(last.file(), end - 1L, random.nextInt(8));
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
