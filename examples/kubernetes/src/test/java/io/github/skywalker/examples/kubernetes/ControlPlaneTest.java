@@ -53,6 +53,11 @@ final class ControlPlaneTest {
   }
 
   @Test
+  void aRolloutWaitsForTheEndOfADispute() throws Exception {
+    run("dispute");
+  }
+
+  @Test
   void theManifestsReplaceStatefulSetsWithARollingUpdate() throws Exception {
     run("strategy");
   }

@@ -46,14 +46,18 @@ final class Kubelet {
     }
   }
 
-  /** Reports each pod as ready at once, and ends each deleted one at once. */
+  /**
+   * Reports each pod as ready at once, at the address of its ordinal. Ends each deleted one at
+   * once.
+   */
   void runWithoutContainers() throws IOException, InterruptedException {
     while (true) {
       for (Json pod : api.list("pods")) {
         if (pod.has("metadata.deletionTimestamp")) {
           new PodWorker(api, pod, 1, directory).reportEnd();
         } else if (pod.has("spec.nodeName") && !pod.text("status.phase").equals("Running")) {
-          new PodWorker(api, pod, 1, directory).report(true);
+          int ordinal = Integer.parseInt(pod.name().substring(pod.name().lastIndexOf('-') + 1));
+          new PodWorker(api, pod, ordinal + 1, directory).report(true);
         }
       }
       Thread.sleep(300);

@@ -93,6 +93,7 @@ final class Scenario {
             new Scenario(programs, directory, "reports", "reports-peers").statefulSet();
         case "ledger" -> new Scenario(programs, directory, "ledger", "ledger").ledger();
         case "zones" -> new Scenario(programs, directory, "ledger", "ledger").zones();
+        case "dispute" -> new Scenario(programs, directory, "reports", "reports-peers").dispute();
         case "strategy" -> new Scenario(programs, directory, "ledger", "ledger").strategy();
         default -> throw new IllegalArgumentException(arguments[0]);
       }
@@ -242,6 +243,34 @@ final class Scenario {
       }
     } while (!roll.waitFor(500, TimeUnit.MILLISECONDS));
     awaitRoll(roll, 2);
+  }
+
+  /** The API server passes the questions of {@code roll} to the admin ports of real nodes. */
+  private void dispute() throws Exception {
+    inBackground(kubelet::runWithoutContainers);
+    DisputingNodes nodes = new DisputingNodes(directory);
+    api.kubectl("apply -f " + EXAMPLES.resolve("reports/statefulset.yaml"));
+    List<String> uids = awaitPods(3).stream().map(pod -> pod.text("metadata.uid")).toList();
+    nodes.beginDispute();
+
+    api.apply(next("reports/statefulset.yaml"));
+    Path output = directory.resolve("roll.log");
+    Process roll =
+        api.command(EXAMPLES.resolve("kubernetes/roll") + " " + app)
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    String said =
+        await("a decision of roll")
+            .until(() -> Files.readString(output), text -> text.contains("reports-2"));
+    note(said);
+    assertTrue(said.contains("resolve-dispute"), said);
+    assertFalse(roll.waitFor(6, TimeUnit.SECONDS), Files.readString(output));
+    assertEquals(uids, awaitPods(3).stream().map(pod -> pod.text("metadata.uid")).toList());
+
+    nodes.resolveDispute();
+    awaitRoll(roll, 3);
+    note(Files.readString(output));
   }
 
   /** The StatefulSets of version 0.6.0 have a rolling update, whose default stays in the object. */
