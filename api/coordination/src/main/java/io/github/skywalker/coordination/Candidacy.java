@@ -44,7 +44,11 @@ public final class Candidacy implements AutoCloseable {
     this.task = task;
   }
 
-  /** Returns the present term, with its token, only while this candidate leads. */
+  /**
+   * Returns the present term, with its token, only while this candidate leads. A close or a
+   * suspension hands it over only after the {@linkplain Coordination#runJob job} of the caller has
+   * ended.
+   */
   public Optional<Hold> leadership() {
     return Optional.ofNullable(leadership).filter(Hold::enter);
   }

@@ -61,9 +61,9 @@ public final class Coordination implements AutoCloseable {
    * their loss. The wait is omitted if {@linkplain
    * io.github.skywalker.api.GroupOptions.Builder#inheritedUpTo() no such holder can exist}.
    *
-   * @param longestLease the length of that wait: the longest lease of any process. A longer lease
-   *     in a restored or recovered state prolongs it. A test without former holders may pass zero.
-   * @throws IllegalArgumentException if the time is negative, or longer than an hour
+   * @param longestLease the length of that wait, and the longest lease on which a process relies. A
+   *     test without former holders may pass zero, which limits no lease.
+   * @throws IllegalArgumentException unless the time is zero, or between 100 ms and an hour
    */
   public static GroupType groupType(Duration longestLease) {
     return groupType(longestLease, System::nanoTime);
@@ -72,9 +72,11 @@ public final class Coordination implements AutoCloseable {
   /** Returns the type for a simulated node, with its monotonic clock in nanoseconds. */
   public static GroupType groupType(Duration longestLease, LongSupplier nanos) {
     Bytes.check(
-        !longestLease.isNegative()
+        (longestLease.isZero()
+                || longestLease.compareTo(Duration.ofMillis(Protocol.MIN_LEASE_MILLIS)) >= 0)
             && longestLease.compareTo(Duration.ofMillis(Protocol.MAX_LEASE_MILLIS)) <= 0,
-        "The longest lease of a group must be between 0 and 1 hour; got " + longestLease);
+        "The longest lease of a group must be 0, or between 100 ms and 1 hour; got "
+            + longestLease);
     return group -> {
       Succession succession = new Succession(group.inheritedUpTo(), longestLease, nanos);
       group
@@ -142,6 +144,15 @@ public final class Coordination implements AutoCloseable {
         new Candidacy(session, queueOf(election), Objects.requireNonNull(task, "task"));
     session.environment.execute(candidacy::stand);
     return candidacy;
+  }
+
+  /**
+   * Runs work on this thread as one job. A close or a suspension waits for each job that has got a
+   * {@link Candidacy#leadership}. Outside of this call, the job of a thread ends only with that
+   * thread. So use it on the threads of a pool.
+   */
+  public static void runJob(Runnable work) {
+    Job.run(work);
   }
 
   private static String queueOf(String election) {
@@ -271,7 +282,7 @@ public final class Coordination implements AutoCloseable {
    * <ul>
    *   <li>a thread that has taken a lock, until it closes the lock or ends
    *   <li>a lock from a future, until it is closed, unless it has a callback for its loss
-   *   <li>a thread that has got {@link Candidacy#leadership}, until it ends or is idle in its pool
+   *   <li>a {@linkplain #runJob job} that has got {@link Candidacy#leadership}, until it ends
    * </ul>
    *
    * <p>The tasks of leaders are interrupted afterwards, and keep their locks until they return.

@@ -272,13 +272,19 @@ final class CoordinationMachine implements QueryMachine, StreamCheckpoint {
     ByteBuffer in = ByteBuffer.wrap(question);
     Bytes answer =
         switch (in.get()) {
-          case Protocol.GET -> rows.writeRow(Bytes.array(in), done());
+          case Protocol.GET -> get(Bytes.array(in));
           case Protocol.PAGE -> rows.writePage(Bytes.array(in), Bytes.array(in), done());
           case Protocol.SUSPECTS -> leases.writeSuspects(done());
           case Protocol.HOLDERS -> queues.writeHolders(done());
           default -> throw new IllegalArgumentException("The coordination has no such question");
         };
     return answer.toArray();
+  }
+
+  private Bytes get(byte[] key) {
+    return key.length == 1 && key[0] == Protocol.LONGEST_LEASE
+        ? done().array(new Bytes().number(succession.limitMillis()).toArray())
+        : rows.writeRow(key, done());
   }
 
   @Override

@@ -52,8 +52,12 @@ public final class Hold implements AutoCloseable {
   private int runningListeners;
   private boolean isHandedOver;
   private boolean isClosed;
-  private boolean isAwaited;
-  private final Users users = new Users();
+
+  /** The thread that has waited for this lock, or null. Guarded by `lock`. */
+  private @Nullable Thread taker;
+
+  /** The jobs that have got this term. Weak, as it can outlast millions. Guarded by `lock`. */
+  private final Set<Job> jobs = Collections.newSetFromMap(new WeakHashMap<>());
 
   /** The hold whose task or callback has taken this lock, or null. */
   private volatile @Nullable Hold takenIn;
@@ -129,7 +133,7 @@ public final class Hold implements AutoCloseable {
   public void close() {
     CompletableFuture<Void> release = release();
     synchronized (lock) {
-      if (!isAwaited || !users.contains(Thread.currentThread())) {
+      if (!Thread.currentThread().equals(taker)) {
         return;
       }
     }
@@ -163,9 +167,8 @@ public final class Hold implements AutoCloseable {
   /** Notes that the calling thread has waited for this lock. */
   Hold awaited() {
     synchronized (lock) {
-      isAwaited = true;
+      taker = Thread.currentThread();
       takenIn = CALLING.get();
-      users.add(Thread.currentThread());
       return this;
     }
   }
@@ -175,7 +178,7 @@ public final class Hold implements AutoCloseable {
     synchronized (lock) {
       boolean isHeld = isHeld();
       if (isHeld && !isInCallback()) {
-        users.add(Thread.currentThread());
+        jobs.add(Job.current());
       }
       return isHeld;
     }
@@ -188,11 +191,9 @@ public final class Hold implements AutoCloseable {
         return false;
       }
       if (queue.charAt(0) == Protocol.ELECTION) {
-        users.forgetIdle(); // A lock stays, because its job may have passed it on.
-      } else if (!isAwaited) {
-        return listeners.isEmpty();
+        return jobs.stream().anyMatch(job -> job.runsBesides(exempt));
       }
-      return users.isAnyAliveBesides(exempt);
+      return taker == null ? listeners.isEmpty() : taker.isAlive() && !taker.equals(exempt);
     }
   }
 
@@ -293,44 +294,5 @@ public final class Hold implements AutoCloseable {
   public String toString() {
     String kind = queue.charAt(0) == Protocol.LOCK ? "the lock " : "the leadership of ";
     return kind + name() + " with token " + token;
-  }
-
-  /**
-   * The threads of the application that may work under one hold. Guarded by the lock of the hold.
-   */
-  private static final class Users {
-    /** The methods that the {@code runWorker} of a pool calls between two jobs. */
-    private static final Set<String> BETWEEN_JOBS = Set.of("getTask", "beforeExecute", "awaitWork");
-
-    /** Weak, because a term can outlast millions of threads. */
-    private final Set<Thread> threads = Collections.newSetFromMap(new WeakHashMap<>());
-
-    /** Removes the threads that have returned to their pools. Any other thread may still work. */
-    void forgetIdle() {
-      threads.removeIf(thread -> isBetweenJobs(thread.getStackTrace()));
-    }
-
-    private static boolean isBetweenJobs(StackTraceElement[] stack) {
-      for (int i = 1; i < stack.length; i++) {
-        if (stack[i].getClassName().equals("java.lang.Shutdown")) {
-          return true; // System.exit never returns.
-        } else if (stack[i].getMethodName().equals("runWorker")) {
-          return BETWEEN_JOBS.contains(stack[i - 1].getMethodName());
-        }
-      }
-      return false;
-    }
-
-    void add(Thread thread) {
-      threads.add(thread);
-    }
-
-    boolean contains(Thread thread) {
-      return threads.contains(thread);
-    }
-
-    boolean isAnyAliveBesides(Thread exempt) {
-      return threads.stream().anyMatch(thread -> thread.isAlive() && !thread.equals(exempt));
-    }
   }
 }

@@ -80,6 +80,9 @@ final class ProcessSession {
 
   private Environment.Timer lossTimer = () -> {};
 
+  /** The lease, or the longest one of the group if that is shorter; 0 before it is known. */
+  private long grantedNanos;
+
   /** The first stamp of the lease in the group; 0 before the first renewal. */
   private long firstStamp;
 
@@ -152,7 +155,38 @@ final class ProcessSession {
     claims.granted(event.getLong(), event.getLong());
   }
 
+  /** A group that replaces this one waits only for its longest lease. Rule Y7. */
+  private void limitLease(ByteBuffer answer) {
+    byte[] row = Bytes.array(answer);
+    long longest = row.length == 0 ? 0 : ByteBuffer.wrap(row).getLong();
+    grantedNanos = leaseNanos;
+    if (longest > 0 && longest < owner.millis()) {
+      grantedNanos = MILLISECONDS.toNanos(longest);
+      log.warn(
+          "The group {} grants {} a lease of only {} ms, instead of {} ms. Pass the longer lease to"
+              + " Coordination.groupType on the nodes, or set skywalker.coordination.longest-lease"
+              + " there.",
+          link.group().name(),
+          owner.process(),
+          longest,
+          owner.millis());
+    }
+    renew();
+  }
+
+  private void renewalFailed(Throwable failure) {
+    failed(failure);
+    renewals.failed(retryNanos);
+  }
+
   private void renew() {
+    if (phase == Phase.CLOSED) {
+      return;
+    } else if (grantedNanos == 0) {
+      Bytes question = new Bytes().tag(Protocol.GET).array(new byte[] {Protocol.LONGEST_LEASE});
+      link.then(link.query(question), this::limitLease, this::renewalFailed);
+      return;
+    }
     long sentAt = environment.nanos();
     long mark = claims.mark();
     Bytes command = owner.writeTo(new Bytes().tag(Protocol.RENEW));
@@ -161,10 +195,7 @@ final class ProcessSession {
             command.number(Math.max(tokensAbove, claims.highestToken())),
             ProposeOptions.DEFAULT.withTimeout(Duration.ofMillis(owner.millis()))),
         output -> renewed(output, sentAt, mark),
-        failure -> {
-          failed(failure);
-          renewals.failed(retryNanos);
-        });
+        this::renewalFailed);
   }
 
   private void renewed(ByteBuffer output, long sentAt, long mark) {
@@ -178,7 +209,7 @@ final class ProcessSession {
       inGroup.put(output.getLong(), output.getLong());
     }
     claims.loseUnconfirmed(inGroup, mark);
-    validUntil = sentAt + leaseNanos / 100 * RELIED_PERCENT;
+    validUntil = sentAt + grantedNanos / 100 * RELIED_PERCENT;
     lossTimer.cancel();
     if (firstStamp != 0 || isValid()) { // A new group answers the first renewal late.
       lossTimer = environment.schedule(validUntil - environment.nanos(), this::lapse);
@@ -197,7 +228,7 @@ final class ProcessSession {
     } else {
       open();
     }
-    renewals.succeeded(sentAt + leaseNanos / RENEWALS_PER_LEASE - environment.nanos());
+    renewals.succeeded(sentAt + grantedNanos / RENEWALS_PER_LEASE - environment.nanos());
   }
 
   private void lapse() {

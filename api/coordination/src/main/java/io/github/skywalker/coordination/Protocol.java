@@ -88,6 +88,9 @@ final class Protocol {
   /** An event for all processes: a lease has become suspect. */
   static final char SUSPICION = 's';
 
+  /** The key whose row is only the longest lease in milliseconds. Replicas of 0.8.0 have no row. */
+  static final char LONGEST_LEASE = 'm';
+
   /** A process and its lease. A command that has one creates the lease if the group lacks it. */
   record Owner(long lease, long millis, String process) {
     Bytes writeTo(Bytes out) {

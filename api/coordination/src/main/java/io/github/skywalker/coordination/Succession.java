@@ -16,6 +16,7 @@ final class Succession {
   private final LongSupplier nanos;
   private final long openedAt;
   private final long inheritedUpTo;
+  private final long limitMillis;
   private final AtomicLong longestMillis;
   private volatile boolean isOver;
 
@@ -24,7 +25,8 @@ final class Succession {
     this.nanos = nanos;
     this.openedAt = nanos.getAsLong();
     this.inheritedUpTo = inheritedUpTo.orElse(0);
-    this.longestMillis = new AtomicLong(longestLease.toMillis());
+    this.limitMillis = longestLease.toMillis();
+    this.longestMillis = new AtomicLong(limitMillis);
     this.isOver = inheritedUpTo.isEmpty();
   }
 
@@ -41,6 +43,11 @@ final class Succession {
         isOver = true;
       }
     }
+  }
+
+  /** Returns the least wait of a new history, which no holder may outlast; 0 for no limit. */
+  long limitMillis() {
+    return limitMillis;
   }
 
   /** Returns why the replica takes no command now; empty if it does. */

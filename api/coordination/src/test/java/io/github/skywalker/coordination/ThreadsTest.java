@@ -250,7 +250,8 @@ class ThreadsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"a lock", "a lock from a future", "a leadership"})
+  @ValueSource(
+      strings = {"a lock", "a lock from a future", "a leadership", "a thread's leadership"})
   void aCloseHandsOverOnlyAfterTheJobOfAnotherThread(String name) throws Exception {
     CompletableFuture<Hold> taken = new CompletableFuture<>();
     CountDownLatch mayEnd = new CountDownLatch(1);
@@ -267,7 +268,8 @@ class ThreadsTest {
           return null;
         });
     ExecutorService pool = Executors.newSingleThreadExecutor();
-    pool.execute(job);
+    boolean isStated = !name.contains("thread");
+    pool.execute(isStated ? () -> Coordination.runJob(job) : job);
     Hold hold = taken.get(30, SECONDS);
 
     CompletableFuture<Void> closed = a.closeAsync();
@@ -279,6 +281,10 @@ class ThreadsTest {
     }
     mayEnd.countDown();
     job.get();
+    if (!isStated) {
+      assertThrows(TimeoutException.class, () -> closed.get(1, SECONDS));
+      pool.shutdown();
+    }
     closed.get(30, SECONDS);
     assertFalse(isListed(hold));
     pool.shutdown();

@@ -113,6 +113,7 @@ final class HandOver implements SmartLifecycle, ApplicationListener<ContextClose
     }
     // With await-termination, the scheduler would go on starting jobs.
     tasks.forEach(task -> task.cancel(false));
+    Pools.endIdleThreads(executors.values());
     suspend(
         grace.minusNanos(System.nanoTime() - since),
         () -> isIdle.getAsBoolean() && jobLocks.closeIfUnused(closer));

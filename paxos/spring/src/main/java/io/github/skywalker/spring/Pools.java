@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
@@ -33,6 +34,16 @@ final class Pools {
         StackWalker.getInstance()
             .walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(runner)));
     return () -> tasks.stream().filter(Pools::isRunning).count() <= (isCalledByTask ? 1 : 0);
+  }
+
+  /** Lets the threads of the pools end with their jobs, since they may have got a leadership. */
+  static void endIdleThreads(Collection<Executor> executors) {
+    for (Executor executor : executors) {
+      if (executor instanceof ThreadPoolTaskExecutor pool) {
+        pool.getThreadPoolExecutor().setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+        pool.getThreadPoolExecutor().allowCoreThreadTimeOut(true);
+      }
+    }
   }
 
   private static boolean isRunning(ScheduledTask task) {

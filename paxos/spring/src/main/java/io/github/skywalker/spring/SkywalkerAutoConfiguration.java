@@ -16,6 +16,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
 
 /**
  * Creates the beans of the starter. Name it in {@code spring.autoconfigure.exclude} to get none.
@@ -68,6 +69,12 @@ public final class SkywalkerAutoConfiguration {
   @Bean
   static JobThreads skywalkerJobThreads(ConfigurableEnvironment environment) {
     return new JobThreads(environment);
+  }
+
+  /** It runs after the configurers of the application, which may choose the scheduler. */
+  @Bean
+  SchedulingConfigurer skywalkerScheduledJobs() {
+    return JobScheduler::install;
   }
 
   /** The dependency starts the node also if beans are lazy. */

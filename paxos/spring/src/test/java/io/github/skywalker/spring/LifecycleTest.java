@@ -143,6 +143,43 @@ class LifecycleTest {
     assertTermLastsUntil(job.end::countDown, job.candidacy, context);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aStopHandsOverWhenTheScheduledMethodHasReturned(boolean isVirtual) throws Exception {
+    ConfigurableApplicationContext context =
+        applications.start(
+            List.of(Applications.ALONE, "spring.threads.virtual.enabled=" + isVirtual), Job.class);
+    Job job = context.getBean(Job.class);
+    Coordination coordination = context.getBean(Coordination.class);
+    assertTrue(job.running.await(30, SECONDS));
+
+    CompletableFuture<Void> stopped = CompletableFuture.runAsync(context::stop);
+    assertThrows(TimeoutException.class, () -> stopped.get(1, SECONDS));
+    assertTrue(coordination.leader("reports").join().isPresent());
+    job.end.countDown();
+
+    stopped.get(20, SECONDS);
+    Await.seconds(5).until(() -> coordination.leader("reports").join().isEmpty());
+  }
+
+  @Test
+  void aLeadershipOnThePoolOfSpringDelaysNoShutdownAfterItsJob() throws Exception {
+    ConfigurableApplicationContext context =
+        applications.start(List.of(Applications.ALONE, "spring.task.execution.mode=force"));
+    Candidacy candidacy = context.getBean(Coordination.class).campaign("reports");
+    Applications.awaitTerm(candidacy);
+    CompletableFuture<Boolean> leads = new CompletableFuture<>();
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    context
+        .getBean("applicationTaskExecutor", Executor.class)
+        .execute(() -> {
+          leads.complete(candidacy.leadership().isPresent());
+          end.join();
+        });
+    assertTrue(leads.get(30, SECONDS));
+    assertTermLastsUntil(() -> end.complete(null), candidacy, context);
+  }
+
   static class OwnExecutor {
     @Bean
     Executor own() {
@@ -184,7 +221,10 @@ class LifecycleTest {
     CompletableFuture<Boolean> leads = new CompletableFuture<>();
     CompletableFuture<Void> end = new CompletableFuture<>();
     ExecutorService pool = Executors.newSingleThreadExecutor();
-    Executor executor = isOfPool ? pool : job -> new Thread(job).start();
+    Executor executor =
+        isOfPool
+            ? job -> pool.execute(() -> Coordination.runJob(job))
+            : job -> new Thread(job).start();
     executor.execute(() -> {
       leads.complete(candidacy.leadership().isPresent());
       end.join();
