@@ -8,12 +8,14 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.ManagedCluster;
+import io.github.skywalker.paxos.TestCluster;
 import io.github.skywalker.paxos.Wait;
 import io.github.skywalker.paxos.backup.ManagedRestore.Host;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -21,7 +23,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The fencing tokens of masters rise although a restore loses instances. Rule L9. */
+/**
+ * The fencing tokens of masters rise although a restore or a new group loses instances. Rule L9.
+ */
 @VirtualTime
 @Tag("extended")
 final class RestoredTokensTest {
@@ -73,10 +77,41 @@ final class RestoredTokensTest {
   }
 
   @Test
+  void tokensRiseInAGroupThatIsCreatedAgainOrFoundedAgain() throws IOException {
+    describe("first");
+    group = cluster.startFirst(1).catalog(0).createGroup("a", ManagedCluster.TYPE, 1).join();
+    long former = tokenAfterRestart();
+
+    cluster.catalog(0).deleteGroup("a").join();
+    group = cluster.catalog(0).createGroup("a", ManagedCluster.TYPE, 1).join();
+    assertTrue(token() > former);
+
+    former = tokenAfterRestart();
+    cluster.close();
+    describe("second");
+    group = cluster.startFirst(1).catalog(0).createGroup("a", ManagedCluster.TYPE, 1).join();
+    assertTrue(token() > former);
+  }
+
+  @Test
+  void tokensRiseInAStaticGroupThatIsFoundedAgain() throws IOException {
+    describe("unused");
+    long former = 0;
+    for (String name : List.of("first", "second")) {
+      try (TestCluster founded = new TestCluster(directory.resolve(name), 3, 3).startFounders()) {
+        LocalReplica replica = LocalReplica.of(founded.node(1), 0);
+        long token = Wait.seconds(30).until(replica::master, Optional::isPresent).get().version();
+        assertTrue(token > former, token + " follows " + former);
+        former = token;
+      }
+    }
+  }
+
+  @Test
   void tokensRiseThroughRepeatedRestoresOfOneBackup() throws IOException {
     describe("first");
     group = cluster.startFirst(1).catalog(0).createGroup("a", ManagedCluster.TYPE, 1).join();
-    assertEquals(1, token());
+    var _ = token();
     Path backup = directory.resolve("backup");
     ClusterBackup.of(node()).writeTo(backup);
     long former = tokenAfterRestart();

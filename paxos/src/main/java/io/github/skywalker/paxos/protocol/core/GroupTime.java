@@ -118,7 +118,7 @@ final class GroupTime {
     return last + (isNear ? passed / 2 : passed);
   }
 
-  /** Returns a number above the tokens of the group from which this one was copied. Rule L9. */
+  /** Returns a number above the tokens of any former group that this one replaces. Rule L9. */
   long tokenBase() {
     return Math.max(clocks.millis(), last) * MICROS_PER_MILLI;
   }

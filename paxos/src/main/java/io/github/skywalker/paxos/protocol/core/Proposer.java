@@ -393,8 +393,7 @@ final class Proposer {
   private Phase2 begin(Phase1 completed, long now) {
     time.begin();
     long delay = lease.delayNanos(now);
-    boolean isCopy = state.master() == null && state.executedUpTo() > 0;
-    long tokenBase = isCopy && options.raisesTokens() ? time.tokenBase() : 0;
+    long tokenBase = state.master() == null && options.raisesTokens() ? time.tokenBase() : 0;
     Value masterEntry =
         options.election()
             ? Value.mastership(new Value.Mastership(self, options.leaseNanos(), ballot, tokenBase))
