@@ -130,9 +130,10 @@ public final class ManagedOptions {
    * the other steps of {@link Node#close}, and is no part of their timeout. For up to a third of
    * it, the node waits for nodes that are just joining.
    *
-   * <p>While a group would lose its last state or its majority with the node, this time counts from
-   * the last progress of the moves that rescue such groups. If a new replica gains nothing on the
-   * writes of its group in this time, the node slows these writes.
+   * <p>While a group would lose its last state or its majority with the node, the node stays beyond
+   * this time, until the group has moved or the process is killed. It does not stay if no other
+   * node does. If a new replica gains nothing on the writes of its group in this time, the node
+   * slows these writes.
    *
    * <p>Default: 15 s. It is never above {@link #maxDrainTime}.
    */

@@ -225,8 +225,10 @@ final class EphemeralDisputesTest {
 
     if (isKilled) {
       VirtualBed.current().ports().cut(lab.cluster.node(2).self().port());
+      lab.cluster.terminate(2);
+    } else {
+      lab.cluster.stop(2);
     }
-    lab.cluster.stop(2);
 
     assertMembers(4, 0, 3);
     assertEquals(1, lab.read(4));
@@ -340,7 +342,7 @@ final class EphemeralDisputesTest {
   private int kill(int place) {
     int id = lab.cluster.id(place);
     VirtualBed.current().ports().cut(lab.cluster.node(place).self().port());
-    lab.cluster.stop(place);
+    lab.cluster.terminate(place);
     return id;
   }
 

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -197,6 +198,19 @@ public final class ManagedCluster implements AutoCloseable {
     nodes.remove(place).close();
   }
 
+  /** Stops a node, also an ephemeral one that waits to be killed. */
+  void terminate(int place) {
+    bed.tearDown(List.of(nodes.remove(place)));
+  }
+
+  /** Returns the ids of the nodes that the catalog on a place lists, and that do not run. */
+  public Set<Integer> stoppedNodes(int place) {
+    Set<Integer> stopped = new HashSet<>();
+    catalog(place).layout().nodes().forEach(host -> stopped.add(host.member().nodeId()));
+    nodes.values().forEach(node -> stopped.remove(node.self().nodeId()));
+    return stopped;
+  }
+
   /** Stops a node, and gives its place an empty data directory. */
   public void loseDisk(int place) {
     stop(place);
@@ -234,7 +248,7 @@ public final class ManagedCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    bed.closeTogether(nodes.values());
+    bed.tearDown(nodes.values());
     nodes.clear();
   }
 }

@@ -11,6 +11,7 @@ import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.proto.Envelope;
 import java.io.IOException;
@@ -326,7 +327,7 @@ final class RolloutTest {
   }
 
   @Test
-  void theLastStateStaysUntilTheDrainTimeoutEnds() throws IOException {
+  void aClosingNodeKeepsTheLastStateUntilItHasMoved() throws IOException {
     cluster.managedOptions = managed -> managed.ephemeral(true);
     cluster.startFirst(3);
     int group = createGroup("single", 1);
@@ -342,10 +343,32 @@ final class RolloutTest {
         deaf.drops = (Envelope message) -> message.getGroup() == group;
       }
     }
-    cluster.stop(place);
+    CompletableFuture<Void> closed = VirtualBed.beginClose(cluster.node(place));
+    VirtualBed.pass(Duration.ofMinutes(1));
+    assertFalse(closed.isDone());
 
-    cluster.start(place).ready().join();
-    assertEquals("a", read(place, group));
+    cluster.worlds.values().forEach(world -> world.drops = message -> false);
+    Wait.seconds(120).until(closed::isDone);
+    cluster.loseDisk(place);
+    assertEquals("a", read((place + 1) % 3, group));
+  }
+
+  @Test
+  void aPauseKeepsNoReplicaOnAClosingEphemeralNode() throws IOException {
+    cluster.managedOptions = managed -> managed.ephemeral(true);
+    cluster.startFirst(3);
+    int single = createGroup("single", 1);
+    int wide = createGroup("wide", 3);
+    int place = cluster.placeOf(cluster.catalog(0).layout().group("single").orElseThrow().master());
+    int last = (place + 1) % 3;
+    cluster.catalog(0).pauseMoves().join();
+
+    cluster.loseDisk(place);
+    cluster.loseDisk((place + 2) % 3);
+
+    assertEquals("a", read(last, single));
+    assertEquals("a", read(last, wide));
+    assertTrue(cluster.catalog(last).layout().isPaused());
   }
 
   @Test

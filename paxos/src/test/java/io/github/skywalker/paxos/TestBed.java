@@ -45,6 +45,11 @@ public interface TestBed {
   /** Closes nodes at the same time, and waits for all of them. */
   void closeTogether(Collection<Node> nodes);
 
+  /** Closes the nodes at the end of a test, also ephemeral ones that wait to be killed. */
+  default void tearDown(Collection<Node> nodes) {
+    closeTogether(nodes);
+  }
+
   /** Returns a future with the same result, for which the test can wait. */
   <T> CompletableFuture<T> awaitable(CompletableFuture<T> future);
 

@@ -137,7 +137,7 @@ public final class ManagedNode implements Visitors {
     this.couriers = new Couriers(resources, view, access, betweenGroups);
     this.outages = new Outages(view, options);
     this.typeVersions = new TypeVersions(view, facts.peers());
-    this.planner = new Planner(options, clock, view, machine, outages, typeVersions, tasks, access);
+    this.planner = new Planner(resources, view, machine, outages, typeVersions, tasks, access);
     this.preferences = new PreferenceWatch(view, options.lease().toNanos(), balancer);
     this.removal = new ReplicaRemoval(resources, groups);
     this.openFailures = new OpenFailures(view);

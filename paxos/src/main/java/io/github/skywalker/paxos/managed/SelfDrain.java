@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The first step of the close of an ephemeral node: it waits until the cluster has taken its
- * replicas. Beyond its timeout, it waits only for the groups that depend on it, and only while
- * their rescue advances. Rules G25, J12.
+ * replicas. Beyond its timeout, it waits only for the groups that depend on it, until they have
+ * moved or the process is killed. Rules G25, J12.
  *
  * <p>Thread: management loop, unless a method says otherwise.
  */
@@ -68,7 +68,7 @@ final class SelfDrain {
       loop.execute(() -> {
         watchAt = now;
         reportAt = now;
-        look(now, new RescueWatch(view, nodeOptions, now));
+        look(now, new RescueWatch(view, nodeOptions));
       });
     }
     return ended;
@@ -110,37 +110,45 @@ final class SelfDrain {
     } else if (state.nodes().noneMatch(this::mayTakeOver)) {
       log.info("No other node stays, so the replicas of this node end with its disk.");
       ended.complete(null);
-    } else if (isOver(began, rescue, now) || state.isPaused()) {
+    } else if (isOver(began, rescue, now)) {
       log.warn(
-          "This node closes with {} replicas, because {}. Their groups lack a member until it is"
+          "This node closes with {} replicas, because they have not moved within {}. \"skywalker"
+              + " status\" on another node shows the cause. Their groups lack a member until it is"
               + " replaced, and {} of them lose their majority or their last state.",
           left,
-          state.isPaused()
-              ? "moves are paused"
-              : "they have not moved within "
-                  + OptionNames.of(
-                      isAtLimit(now - began)
-                          ? "ManagedOptions.maxDrainTime"
-                          : "ManagedOptions.drainTimeout")
-                  + ". \"skywalker status\" on another node shows the cause",
+          OptionNames.of(
+              isAtLimit(now - began)
+                  ? "ManagedOptions.maxDrainTime"
+                  : "ManagedOptions.drainTimeout"),
           rescue.dependents());
       ended.complete(null);
     } else {
       if (now - reportAt >= 0) {
         reportAt = now + REPORT_NANOS;
-        log.info(
-            "This node moves its {} replicas away before it closes. Without it, {} of these groups"
-                + " would lose their majority or their last state.",
-            left,
-            rescue.dependents());
+        report(left, rescue.dependents(), now - began >= timeout, state.isPaused());
       }
       loop.at(now + LOOK_NANOS, () -> look(began, rescue));
     }
   }
 
+  private static void report(int left, int dependents, boolean isLate, boolean isPaused) {
+    String text =
+        "This node moves its {} replicas away before it closes. Without it, {} of these groups"
+            + " would lose their majority or their last state.";
+    if (isLate) {
+      log.warn(
+          text + " It stays until they have moved. Do not kill it; see \"skywalker status\"{}.",
+          left,
+          dependents,
+          isPaused ? ", or run \"skywalker resume-moves\"" : "");
+    } else {
+      log.info(text, left, dependents);
+    }
+  }
+
   private boolean isOver(long began, RescueWatch rescue, long now) {
-    long since = rescue.dependents() > 0 ? rescue.advancedAt() : began;
-    return now - since >= options.drainTimeout().toNanos() || isAtLimit(now - began);
+    return (rescue.dependents() == 0 && now - began >= options.drainTimeout().toNanos())
+        || isAtLimit(now - began);
   }
 
   private boolean isAtLimit(long nanos) {

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +26,8 @@ import java.util.function.BooleanSupplier;
 
 /** Runs the nodes of one test on a {@link Timeline}. */
 public final class VirtualBed implements TestBed {
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
+
   /** JUnit runs the methods of a test on new threads. */
   private static final ThreadLocal<VirtualBed> RUNNING = new InheritableThreadLocal<>();
 
@@ -54,6 +57,11 @@ public final class VirtualBed implements TestBed {
   /** Returns the test bed of the running test, which must use virtual time. */
   public static VirtualBed current() {
     return Objects.requireNonNull(RUNNING.get(), "The class of the test lacks @VirtualTime");
+  }
+
+  /** Begins the close of a node. The result completes when only {@link Node#close} is left. */
+  public static CompletableFuture<Void> beginClose(Node node) {
+    return current().shutdowns.get(node).begin();
   }
 
   /** Lets the nodes run for a time, for a test that shows that nothing happens meanwhile. */
@@ -116,6 +124,18 @@ public final class VirtualBed implements TestBed {
   public void closeTogether(Collection<Node> nodes) {
     for (Node node : nodes) {
       var _ = shutdowns.get(node).begin();
+    }
+    nodes.forEach(Node::close);
+  }
+
+  @Override
+  public void tearDown(Collection<Node> nodes) {
+    List<CompletableFuture<Void>> closes = nodes.stream().map(VirtualBed::beginClose).toList();
+    if (!poll(
+        GRACE_PERIOD,
+        Duration.ofMillis(100),
+        () -> closes.stream().allMatch(CompletableFuture::isDone))) {
+      nodes.forEach(node -> shutdowns.get(node).await(GRACE_PERIOD.toNanos()));
     }
     nodes.forEach(Node::close);
   }

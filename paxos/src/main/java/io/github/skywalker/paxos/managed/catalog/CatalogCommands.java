@@ -566,7 +566,7 @@ public final class CatalogCommands {
       if (group != null
           && !group.hasMove()
           && group.getVersion() == move.getVersion()
-          && !state.isPaused()) {
+          && (!state.isPaused() || plan.getIgnoresPause())) {
         state.put(group.toBuilder().setMove(move).build());
       }
     }

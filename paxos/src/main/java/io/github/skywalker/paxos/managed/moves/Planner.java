@@ -15,13 +15,14 @@ import io.github.skywalker.paxos.managed.placement.MoveLimits;
 import io.github.skywalker.paxos.managed.placement.Placement;
 import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
+import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.changes.Breaks;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogPlan;
 import io.github.skywalker.proto.ReplicaFailure;
-import io.github.skywalker.util.Clock;
+import io.github.skywalker.storage.node.NodeDirectory;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -40,9 +41,12 @@ public final class Planner {
   /** The most moves in one command. */
   private static final int MAX_MOVES = 1_000;
 
+  private static final int FORMAT_THAT_IGNORES_PAUSES = 9;
+
   private static final Logger log = LoggerFactory.getLogger(Planner.class);
 
   private final ClusterView view;
+  private final NodeDirectory directory;
   private final CatalogMachine machine;
   private final Outages outages;
   private final TypeVersions versions;
@@ -82,16 +86,17 @@ public final class Planner {
   private final Set<Reason> cancellations = EnumSet.noneOf(Reason.class);
 
   public Planner(
-      NodeOptions options,
-      Clock clock,
+      NodeResources resources,
       ClusterView view,
       CatalogMachine machine,
       Outages outages,
       TypeVersions versions,
       Tasks tasks,
       CatalogAccess catalog) {
+    NodeOptions options = resources.options();
     this.view = view;
-    this.breaks = new Breaks(clock);
+    this.directory = resources.storage().directory();
+    this.breaks = new Breaks(resources.clock());
     this.machine = machine;
     this.outages = outages;
     this.versions = versions;
@@ -250,12 +255,12 @@ public final class Planner {
         whyCancelled(group, siteOf).ifPresent(reason -> cancel(group.getMove(), reason, plan));
       }
     }
-    if (!state.isPaused()) {
+    if (!groups.stream().allMatch(this::isPaused)) {
       Placement.Plan next =
           Placement.plan(
               sites,
               groups,
-              this::canChange,
+              group -> !isPaused(group) && canChange(group),
               new HeardVotes(),
               timeouts.alsoAvoiding(
                   (group, node) -> isTooOld(group, node) || avoidsWaiter(group, node, siteOf)),
@@ -264,6 +269,7 @@ public final class Planner {
           .limit(MAX_MOVES)
           .forEach(move -> cancel(move, Reason.DISPLACED, plan));
       next.started().stream().limit(MAX_MOVES).forEach(plan::addStarted);
+      plan.setIgnoresPause(state.isPaused() && plan.getStartedCount() > 0);
     }
     for (Placement.Site site : sites) {
       boolean isGone =
@@ -283,9 +289,16 @@ public final class Planner {
     return plan.build();
   }
 
+  /** The replicas of a closing ephemeral node cannot wait for the end of a pause. Rule G25. */
+  private boolean isPaused(CatalogGroup group) {
+    return view.catalog().isPaused()
+        && (directory.finalizedFormat() < FORMAT_THAT_IGNORES_PAUSES
+            || group.getMembersList().stream().noneMatch(view::drainsItself));
+  }
+
   private Optional<Reason> whyCancelled(CatalogGroup group, Map<Integer, Placement.Site> sites) {
     CatalogMove move = group.getMove();
-    if (view.catalog().isPaused()) {
+    if (isPaused(group)) {
       return Optional.of(Reason.PAUSED);
     } else if (timeouts.isOverdue(move)) {
       return Optional.of(Reason.OVERDUE);

@@ -16,9 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a closing node whether groups depend on it, and when the rescue of the groups in {@link
- * Danger} has last advanced. The groups of other closing nodes count too, because all wait for the
- * same targets. It slows the writes that outrun a target, so that each rescue ends. Rule G25.
+ * Tells a closing node whether groups depend on it: those in {@link Danger}. It slows the writes
+ * that outrun a target, so that each rescue ends. Rule G25.
  *
  * <p>Thread: management loop.
  */
@@ -46,11 +45,8 @@ public final class RescueWatch {
       this.gainedAt = now;
     }
 
-    /**
-     * Returns whether a position is progress. Unlike in Rule G8, a target that lags need not gain
-     * on the writes, because these are then slowed.
-     */
-    boolean advance(MovePosition position, long now) {
+    /** Begins to slow the writes if the target learns, but does not gain on them. Rule G8. */
+    void advance(MovePosition position, long now) {
       if (position.learnedUpTo() >= goal) {
         goal = position.chosenUpTo();
         goalSetAt = now;
@@ -58,13 +54,11 @@ public final class RescueWatch {
       boolean learnsOldValues =
           position.learnedUpTo() > learnedUpTo && now - goalSetAt > leaseNanos;
       learnedUpTo = Math.max(learnedUpTo, position.learnedUpTo());
-      boolean hasGained = progress.advance(position, now, moveTimeoutNanos);
-      if (hasGained) {
+      if (progress.advance(position, now, moveTimeoutNanos)) {
         gainedAt = now;
       } else if (learnsOldValues && slowedFrom == null && now - gainedAt >= drainTimeoutNanos) {
         slowedFrom = position;
       }
-      return hasGained || learnsOldValues;
     }
 
     /** A slowed group chooses one instance for every two that the target learns. */
@@ -81,16 +75,14 @@ public final class RescueWatch {
   private final long leaseNanos;
   private Map<Integer, Rescue> rescues = Map.of();
   private Set<Integer> held = Set.of();
-  private long advancedAt;
   private int dependents;
 
   /** Begins to watch. */
-  public RescueWatch(ClusterView view, NodeOptions options, long now) {
+  public RescueWatch(ClusterView view, NodeOptions options) {
     this.view = view;
     this.moveTimeoutNanos = options.managed().orElseThrow().moveTimeout().toNanos();
     this.drainTimeoutNanos = options.managed().orElseThrow().drainTimeout().toNanos();
     this.leaseNanos = options.lease().toNanos();
-    this.advancedAt = now;
   }
 
   /** Looks at all groups. */
@@ -102,9 +94,6 @@ public final class RescueWatch {
     for (CatalogGroup group : state.groups()) {
       Rescue before = rescues.get(group.getId());
       boolean hasChanged = before != null && before.version != group.getVersion();
-      if (hasChanged) {
-        advancedAt = now;
-      }
       if (group.getMembersList().stream().anyMatch(this::drainsItself)
           && Danger.of(view.facts(group).copies(), this::drainsItself) != Danger.NONE) {
         Rescue rescue =
@@ -114,9 +103,7 @@ public final class RescueWatch {
         if (group.getMove().getTo() != 0) {
           Target target = rescue.moves.computeIfAbsent(group.getMove(), first -> new Target(now));
           MovePosition position = view.positionOfTarget(group);
-          if (target.advance(position, now)) {
-            advancedAt = now;
-          }
+          target.advance(position, now);
           if (target.holdsWrites(position)) {
             toHold.add(group.getId());
           }
@@ -145,10 +132,5 @@ public final class RescueWatch {
   /** Returns the number of groups of this node that would lose their state or their majority. */
   public int dependents() {
     return dependents;
-  }
-
-  /** Returns when a group in danger has last changed its members, or its move made progress. */
-  public long advancedAt() {
-    return advancedAt;
   }
 }
