@@ -2,6 +2,7 @@ package io.github.skywalker.api;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -59,9 +60,9 @@ public interface Catalog {
    * 0.7.0, the call fails with {@link Status#CONFLICT}; see {@link #deleteShards}.
    *
    * <p>The future fails with {@link Status#UNAVAILABLE}, and nothing is changed, if a majority of
-   * the members does not answer. If these nodes do not run, {@link #drain} them first. After {@link
-   * Status#TIMEOUT}, the group may be deleted while members still serve it; a repetition on the
-   * same node waits for them again.
+   * the members does not answer. If these nodes are lost, call {@link #deleteLostGroup}. After
+   * {@link Status#TIMEOUT}, the group may be deleted while members still serve it; a repetition on
+   * the same node waits for them again.
    *
    * <p>The call first waits up to 10 s until all {@linkplain Effects#send messages} of the group
    * have replies, and otherwise fails with {@link Status#UNAVAILABLE}. The group then takes no
@@ -71,6 +72,14 @@ public interface Catalog {
 
   /** Like {@link #deleteGroup}, but drops the messages of the group that have no reply yet. */
   CompletableFuture<Void> forceDeleteGroup(String name);
+
+  /**
+   * Like {@link #deleteGroup}, for a group whose majority is lost for good. It drops the messages
+   * of such a group that have no reply.
+   *
+   * @param stoppedNodes see {@link #recoverGroup(int, Set)}
+   */
+  CompletableFuture<Void> deleteLostGroup(String name, Set<Integer> stoppedNodes);
 
   /**
    * Deletes all {@link Shards} with a name, like {@link #deleteGroup}, but never a single group
@@ -149,7 +158,10 @@ public interface Catalog {
    */
   CompletableFuture<String> foundCluster();
 
-  /** Cancels the moves in progress, and starts no others until {@link #resumeMoves}. */
+  /**
+   * Cancels the moves in progress, and starts no others until {@link #resumeMoves}. The replicas of
+   * a closing {@linkplain ManagedOptions#ephemeral ephemeral} node still move.
+   */
   CompletableFuture<Void> pauseMoves();
 
   /** Ends the effect of {@link #pauseMoves}. */
@@ -224,12 +236,20 @@ public interface Catalog {
    * proposal for which one has voted can take effect, even if it was never acknowledged.
    *
    * @param group the present id of the group
-   * @return the new id. The future fails with {@link Status#CONFLICT} if the group has a majority,
-   *     and with {@link Status#UNAVAILABLE} if it has no survivor, a running member has not opened
-   *     its replica, or this node does not reach a majority of the catalog's members. After a
-   *     success, the former id gets {@link Status#INVALID_NODE}.
+   * @param stoppedNodes the ids of the nodes of which the caller knows that they have stopped. If
+   *     the members that do not answer are a majority, all of them must be named: the cluster
+   *     cannot tell them from nodes that are cut off and still acknowledge proposals.
+   * @return the new id. The future fails with {@link Status#CONFLICT} if the group has a majority
+   *     or a node is not named, and with {@link Status#UNAVAILABLE} if it has no survivor, a
+   *     running member has not opened its replica, or this node does not reach a majority of the
+   *     catalog's members. After a success, the former id gets {@link Status#INVALID_NODE}.
    */
-  CompletableFuture<Integer> recoverGroup(int group);
+  CompletableFuture<Integer> recoverGroup(int group, Set<Integer> stoppedNodes);
+
+  /** Calls {@link #recoverGroup(int, Set)}, and names no node as stopped. */
+  default CompletableFuture<Integer> recoverGroup(int group) {
+    return recoverGroup(group, Set.of());
+  }
 
   /**
    * Returns the messages between groups that all recoveries so far have lost. If any group was

@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -134,8 +135,7 @@ final class ManagedFaultsTest {
     int id = cluster.id(holder);
     cluster.stop(holder);
     Catalog catalog = cluster.catalog((holder + 1) % 3);
-    catalog.drain(id).join();
-    catalog.deleteGroup("a").join();
+    catalog.deleteLostGroup("a", Set.of(id)).join();
 
     assertNotEquals(Status.OK, cluster.start(holder).propose(group, bytes("late")).join().status());
   }

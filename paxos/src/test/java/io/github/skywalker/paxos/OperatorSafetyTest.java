@@ -18,6 +18,7 @@ import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
@@ -71,7 +72,8 @@ final class OperatorSafetyTest {
   }
 
   @Test
-  void aDeletionWaitsForMembersThatRefuseConnectionsUntilTheyAreDrained() throws IOException {
+  void aDeletionWaitsForMembersThatRefuseConnectionsUntilTheyAreNamedAsStopped()
+      throws IOException {
     cluster = new ManagedCluster(directory, 3).startFirst(3);
     cluster.catalog(0).createGroup("single", ManagedCluster.TYPE, 1).join();
     int member =
@@ -86,12 +88,49 @@ final class OperatorSafetyTest {
     cluster.stop(member);
     Wait.seconds(30).until(() -> !catalog.outages().join().isEmpty());
     String refusal = refusalOf(catalog.deleteGroup("single"));
-    assertTrue(refusal.contains("drain them first"), refusal);
+    assertTrue(refusal.contains("delete-lost-group"), refusal);
 
     catalog.drain(id).join();
-    catalog.deleteGroup("single").join();
+    assertEquals(refusal, refusalOf(catalog.deleteGroup("single")));
+    catalog.deleteLostGroup("single", Set.of(id)).join();
     refusal = refusalOf(catalog.findGroup("single"));
     assertTrue(refusal.contains("it was deleted"), refusal);
+  }
+
+  @Test
+  void aMajorityThatIsCutOffIsNeitherRecoveredNorDeletedWithoutAConfirmation() throws IOException {
+    cluster = new ManagedCluster(directory, 5);
+    IntStream.range(0, 5).forEach(place -> cluster.worlds.put(place, new HookedWorld()));
+    int group = cluster.startFirst(5).catalog(0).createGroup("g", ManagedCluster.TYPE, 3).join();
+    Layout layout =
+        cluster.awaitSettled(
+            0, all -> all.groups().get(0).replicas().size() == 5 && all.group("g").isPresent());
+    List<Integer> places = placesOf(layout.group("g").orElseThrow());
+    Catalog catalog = cluster.catalog(places.get(0));
+    catalog.pauseMoves().join();
+    int first = cluster.id(places.get(1));
+    int second = cluster.id(places.get(2));
+    Set<Integer> cutOff = Set.of(first, second);
+    cluster.worlds.forEach((place, world) -> {
+      boolean isCutOff = cutOff.contains(cluster.id(place));
+      world.losesTo = node -> cutOff.contains(node) != isCutOff;
+    });
+    Wait.seconds(60)
+        .until(() -> !catalog.outages().exceptionally(noMaster -> List.of()).join().isEmpty());
+    cutOff.forEach(node -> catalog.drain(node).join());
+
+    assertTrue(refusalOf(catalog.recoverGroup(group)).contains("--stopped"));
+    String refusal = refusalOf(catalog.recoverGroup(group, Set.of(first)));
+    assertTrue(refusal.contains(cluster.address(places.get(2))), refusal);
+    assertTrue(refusalOf(catalog.deleteGroup("g")).contains("may still serve it"));
+    assertTrue(
+        refusalOf(catalog.deleteLostGroup("g", Set.of(first))).contains("may still serve it"));
+    assertEquals(
+        Status.OK, cluster.node(places.get(1)).propose(group, new byte[1]).join().status());
+
+    cluster.stop(places.get(1));
+    cluster.stop(places.get(2));
+    assertTrue(catalog.recoverGroup(group, cutOff).join() > group);
   }
 
   @Test

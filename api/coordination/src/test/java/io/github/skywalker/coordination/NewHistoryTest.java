@@ -77,6 +77,18 @@ class NewHistoryTest extends ThreeNodes {
     takeOver(former, running);
   }
 
+  @Test
+  void aLongerLeaseThanThatOfTheGroupDoesNotOutlastTheWaitOfANewGroup() throws IOException {
+    foundWithDefaults(4);
+    TestProcess a = new TestProcess(handle(GROUP), "a", OPTIONS.withLease(Duration.ofMinutes(2)));
+    Hold former = a.lock("lock");
+    Wait.slowly(30, "the renewals").throughout(former::isHeld);
+    a.losesCommand = command -> true;
+    cluster.catalog(0).deleteGroup(GROUP).join();
+    cluster.node(0).group(GROUP).create(Coordination.TYPE, 3).join();
+    takeOver(former, onNode("b"));
+  }
+
   private void foundWithDefaults(int clients) throws IOException {
     stopCluster();
     maxClients = clients;
@@ -157,7 +169,12 @@ class NewHistoryTest extends ThreeNodes {
     cluster.start(places.get(0));
     Wait.slowly(60, "the recovery")
         .ignoreException(CompletionException.class)
-        .until(() -> cluster.catalog(places.get(0)).recoverGroup(group.id()).join() > 0);
+        .until(() ->
+            cluster
+                    .catalog(places.get(0))
+                    .recoverGroup(group.id(), cluster.stoppedNodes(places.get(0)))
+                    .join()
+                > 0);
 
     takeOver(lost, new TestProcess(handle(GROUP), "b", OPTIONS));
     assertFalse(kept.isHeld());

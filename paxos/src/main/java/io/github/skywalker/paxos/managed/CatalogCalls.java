@@ -166,18 +166,30 @@ final class CatalogCalls implements Catalog {
   @Override
   public CompletableFuture<Void> deleteGroup(String name) {
     return toUser(
-        endings.delete(GroupCreation.checkName(name), Meaning.GROUP_OR_MARKED_SHARDS, false));
+        endings.delete(
+            GroupCreation.checkName(name), Meaning.GROUP_OR_MARKED_SHARDS, false, Set.of()));
   }
 
   @Override
   public CompletableFuture<Void> forceDeleteGroup(String name) {
     return toUser(
-        endings.delete(GroupCreation.checkName(name), Meaning.GROUP_OR_MARKED_SHARDS, true));
+        endings.delete(
+            GroupCreation.checkName(name), Meaning.GROUP_OR_MARKED_SHARDS, true, Set.of()));
+  }
+
+  @Override
+  public CompletableFuture<Void> deleteLostGroup(String name, Set<Integer> stoppedNodes) {
+    return toUser(
+        endings.delete(
+            GroupCreation.checkName(name),
+            Meaning.GROUP_OR_MARKED_SHARDS,
+            false,
+            Set.copyOf(stoppedNodes)));
   }
 
   @Override
   public CompletableFuture<Void> deleteShards(String name) {
-    return toUser(endings.delete(Shard.checkName(name), Meaning.SHARDS, false));
+    return toUser(endings.delete(Shard.checkName(name), Meaning.SHARDS, false, Set.of()));
   }
 
   @Override
@@ -399,8 +411,8 @@ final class CatalogCalls implements Catalog {
   }
 
   @Override
-  public CompletableFuture<Integer> recoverGroup(int group) {
-    return toUser(endings.recover(group));
+  public CompletableFuture<Integer> recoverGroup(int group, Set<Integer> stoppedNodes) {
+    return toUser(endings.recover(group, Set.copyOf(stoppedNodes)));
   }
 
   @Override

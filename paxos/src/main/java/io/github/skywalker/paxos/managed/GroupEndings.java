@@ -16,7 +16,6 @@ import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
-import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.KeptReplica;
 import io.github.skywalker.proto.Purpose;
 import io.github.skywalker.proto.RecoverGroup;
@@ -143,7 +142,7 @@ final class GroupEndings {
   }
 
   /** See {@link Catalog#recoverGroup}. */
-  CompletableFuture<Integer> recover(int group) {
+  CompletableFuture<Integer> recover(int group, Set<Integer> stopped) {
     return whenCurrent(() -> {
       CatalogGroup row = group == Catalog.GROUP ? null : view.catalog().group(group);
       if (row == null) {
@@ -152,14 +151,14 @@ final class GroupEndings {
       }
       return surveys
           .of(List.of(row))
-          .thenCompose(
-              seen -> access.submit(CatalogCommand.newBuilder().setRecover(recoveryOf(row, seen))))
+          .thenCompose(seen ->
+              access.submit(CatalogCommand.newBuilder().setRecover(recoveryOf(row, seen, stopped))))
           .thenCompose(done ->
-              awaitEnd(EndedGroup.of(row), node -> true).thenApply(ended -> done.getGroup()));
+              awaitEnd(EndedGroup.of(row), stopped::contains).thenApply(ended -> done.getGroup()));
     });
   }
 
-  private RecoverGroup recoveryOf(CatalogGroup row, Sightings seen) {
+  private RecoverGroup recoveryOf(CatalogGroup row, Sightings seen, Set<Integer> stopped) {
     int group = row.getId();
     if (canContinue(row, seen)) {
       throw new NodeException(
@@ -194,6 +193,16 @@ final class GroupEndings {
                   ? ". A witness has no state to recover"
                   : ""));
     }
+    List<Integer> unproven = EndedGroup.of(row).mayServe(seen::runs, stopped);
+    if (!unproven.isEmpty()) {
+      throw new NodeException(
+          Status.CONFLICT,
+          String.format(
+              "the group \"%s\" was not recovered: the nodes %s do not answer, but may only be cut"
+                  + " off, and still acknowledge its writes. Make sure that they have stopped. Then"
+                  + " name them in the option --stopped, or in Catalog.recoverGroup",
+              row.getName(), view.labels().ofNodes(unproven)));
+    }
     RecoverGroup.Builder recovery =
         RecoverGroup.newBuilder()
             .setGroup(group)
@@ -211,11 +220,12 @@ final class GroupEndings {
   }
 
   /** See {@link Catalog#deleteGroup} and {@link Catalog#deleteShards}. */
-  CompletableFuture<Void> delete(String name, Meaning meaning, boolean dropsMessages) {
+  CompletableFuture<Void> delete(
+      String name, Meaning meaning, boolean dropsMessages, Set<Integer> stopped) {
     return access
         .catchUp()
         .exceptionallyCompose(failure -> refuseDeletion(name, failure))
-        .thenComposeAsync(applied -> deleteNow(name, meaning, dropsMessages), loop);
+        .thenComposeAsync(applied -> deleteNow(name, meaning, dropsMessages, stopped), loop);
   }
 
   /** Turns a timeout before the deletion into a refusal, unless an earlier call has deleted. */
@@ -233,14 +243,15 @@ final class GroupEndings {
     return CompletableFuture.failedFuture(failure);
   }
 
-  private CompletableFuture<Void> deleteNow(String name, Meaning meaning, boolean dropsMessages) {
+  private CompletableFuture<Void> deleteNow(
+      String name, Meaning meaning, boolean dropsMessages, Set<Integer> stopped) {
     List<CatalogGroup> rows =
         meaning == Meaning.SHARDS
             ? view.catalog().shardsOf(name).toList()
             : view.catalog().groupOrShards(name);
     List<EndedGroup> deleted = unconfirmed.get(name);
     if (rows.isEmpty() && deleted != null) {
-      return awaitDeletion(name, deleted);
+      return awaitDeletion(name, deleted, stopped);
     }
     if (rows.isEmpty()) {
       throw new NodeException(
@@ -257,13 +268,21 @@ final class GroupEndings {
         areShards
             ? CatalogCommand.newBuilder().setDeleteShards(name)
             : CatalogCommand.newBuilder().setDelete(name);
-    return forAll(rows, this::requireReachable)
-        .thenCompose(reachable -> owed.settle(dropsMessages ? List.of() : rows))
+    List<CatalogGroup> senders =
+        rows.stream()
+            .filter(row ->
+                !dropsMessages
+                    && (view.facts(row).hasMajority()
+                        || row.getMembersList().stream().noneMatch(stopped::contains)))
+            .toList();
+    return forAll(rows, row -> requireReachable(row, stopped))
+        .thenCompose(reachable -> owed.settle(senders))
         .thenCompose(settled -> access.submit(command))
         .thenCompose(done ->
             awaitDeletion(
                 name,
-                ended(name, rows, areShards ? done.getShardsList() : List.of(done.getGroup()))));
+                ended(name, rows, areShards ? done.getShardsList() : List.of(done.getGroup())),
+                stopped));
   }
 
   /** A name like that of a shard does not prove that the group is one. Rule G28. */
@@ -294,8 +313,9 @@ final class GroupEndings {
   }
 
   /** A repetition of the call waits again, although the catalog no longer has the name. */
-  private CompletableFuture<Void> awaitDeletion(String name, List<EndedGroup> groups) {
-    return forAll(groups, group -> awaitEnd(group, this::isGivenUp))
+  private CompletableFuture<Void> awaitDeletion(
+      String name, List<EndedGroup> groups, Set<Integer> stopped) {
+    return forAll(groups, group -> awaitEnd(group, stopped::contains))
         .whenComplete((ended, failure) -> {
           var _ = failure == null ? unconfirmed.remove(name) : unconfirmed.put(name, groups);
         });
@@ -308,16 +328,16 @@ final class GroupEndings {
   }
 
   /** Fails if the members that cannot learn of a deletion are enough to serve the group. */
-  private CompletableFuture<Void> requireReachable(CatalogGroup row) {
+  private CompletableFuture<Void> requireReachable(CatalogGroup row, Set<Integer> stopped) {
     EndedGroup group = EndedGroup.of(row);
-    if (cutOff(group, view::isUp).size() < group.majority()) {
+    if (group.mayServe(view::isUp, stopped).isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
     return surveys
         .of(List.of(row))
         .thenAccept(seen -> {
-          List<Integer> cutOff = cutOff(group, seen::runs);
-          if (cutOff.size() >= group.majority()) {
+          List<Integer> cutOff = group.mayServe(seen::runs, stopped);
+          if (!cutOff.isEmpty()) {
             throw new NodeException(
                 Status.UNAVAILABLE,
                 "the group \""
@@ -325,22 +345,11 @@ final class GroupEndings {
                     + "\" was not deleted: the nodes "
                     + view.labels().ofNodes(cutOff)
                     + " do not answer, and may still serve it. Repeat the call when they have"
-                    + " returned. If they are lost for good, drain them first");
+                    + " returned. If they are lost, make sure that they have stopped. Then name"
+                    + " them in Catalog.deleteLostGroup, or run: skywalker delete-lost-group NAME"
+                    + " STOPPED");
           }
         });
-  }
-
-  private List<Integer> cutOff(EndedGroup group, IntPredicate runs) {
-    return group.nodes().stream().filter(node -> !runs.test(node) && !isGivenUp(node)).toList();
-  }
-
-  /**
-   * Whether an operator has drained a silent node, or another node has its address. A refused
-   * connection proves nothing: a firewall may refuse it.
-   */
-  private boolean isGivenUp(int node) {
-    CatalogNode row = view.catalog().node(node);
-    return row == null || row.getState() != CatalogNode.State.ACTIVE;
   }
 
   /**
@@ -380,6 +389,17 @@ final class GroupEndings {
       boolean shrinks = row.hasMove() && row.getMove().getTo() == 0;
       int majority = Majority.of(row.getMembersCount() - (shrinks ? 1 : 0));
       return new EndedGroup(row.getId(), row.getName(), List.copyOf(nodes), majority);
+    }
+
+    /**
+     * Returns the silent nodes that no operator has named as stopped, if the silent nodes are a
+     * majority. A drain, a successor at the address and a refused connection prove no stop.
+     */
+    List<Integer> mayServe(IntPredicate runs, Set<Integer> stopped) {
+      List<Integer> silent = nodes.stream().filter(node -> !runs.test(node)).toList();
+      return silent.size() < majority
+          ? List.of()
+          : silent.stream().filter(node -> !stopped.contains(node)).toList();
     }
 
     /** Returns the subject of a survey among all possible members, and other nodes. */

@@ -12,6 +12,7 @@ import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,7 +31,7 @@ public final class Names {
         requireShardsAllowed(request.operation(), node, word);
       } else if (parameter.equals(Parameter.GROUP) || parameter.equals(Parameter.ANY_GROUP)) {
         words.set(i, Integer.toString(groupOf(node, word)));
-      } else if (parameter.equals(Parameter.ID) || parameter.equals(Parameter.DOWN)) {
+      } else if (List.of(Parameter.ID, Parameter.DOWN, Parameter.STOPPED).contains(parameter)) {
         words.set(
             i,
             Parameter.words(word).stream()
@@ -83,6 +84,8 @@ public final class Names {
   public static int nodeOf(Node node, String word) {
     if (!word.contains(":")) {
       return Integer.parseInt(word);
+    } else if (word.contains("=")) { // Messages name a lost node in this way.
+      return Member.parse(word).nodeId();
     }
     // A lost node has the address of its successor.
     Stream<Member> managed =
@@ -95,6 +98,14 @@ public final class Names {
         .findFirst()
         .orElseThrow(() -> unknownNode(word))
         .nodeId();
+  }
+
+  /** Like {@link #nodeOf}, for the value of {@link Parameter#STOPPED}. */
+  public static Set<Integer> nodesOf(Node node, String withCommas) {
+    Parameter.STOPPED.check().accept(withCommas);
+    return Parameter.words(withCommas).stream()
+        .map(word -> nodeOf(node, word))
+        .collect(Collectors.toSet());
   }
 
   /** Returns whether a word is the id or the address of a node. */

@@ -397,6 +397,19 @@ public final class Operations {
             .warns(
                 "All nodes will delete the log and the checkpoints of group \"{name}\" for good."),
         changesCatalog(
+                "delete-lost-group",
+                "Deletes a managed group whose majority is lost for good.",
+                (catalog, request) ->
+                    catalog
+                        .deleteLostGroup(
+                            request.text(NAME), Parameter.nodeIds(request.text(Parameter.STOPPED)))
+                        .thenApply(done -> CatalogEffects.named(request)))
+            .says("Group \"{name}\" is deleted.")
+            .takes(NAME, Parameter.STOPPED)
+            .warns(
+                "All nodes will delete group \"{name}\" for good. If the nodes {stopped} still run,"
+                    + " they acknowledge writes that are lost."),
+        changesCatalog(
                 "delete-shards",
                 "Deletes all shards with a name, and all their data.",
                 (catalog, request) ->

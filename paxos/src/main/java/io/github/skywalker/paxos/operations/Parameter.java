@@ -121,6 +121,16 @@ public record Parameter(
             words(word).forEach(ID.check);
           });
 
+  /** The confirmation of an operator that nodes which do not answer have stopped. */
+  public static final Parameter STOPPED =
+      new Parameter(
+          "stopped",
+          "the ids or addresses of the lost nodes, with commas; make sure that they have stopped",
+          Kind.TEXT,
+          false,
+          word ->
+              words(word).forEach(each -> (each.contains("=") ? MEMBER : ID).check.accept(each)));
+
   /** Reads ids of nodes with commas between them. */
   static Set<Integer> nodeIds(String word) {
     return words(word).stream().map(Integer::valueOf).collect(Collectors.toSet());

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -208,10 +209,7 @@ final class ManagedRecoveryTest {
     assertRefused("no group with the name", () -> catalog.findGroup("missed").join());
 
     // The lost nodes have a majority of the former catalog, and remain a cluster of their own.
-    for (int id : remainingIds) {
-      cluster.catalog(lost.get(0)).drain(id).join();
-    }
-    cluster.catalog(lost.get(0)).deleteGroup("living").join();
+    cluster.catalog(lost.get(0)).deleteLostGroup("living", Set.copyOf(remainingIds)).join();
     cluster.awaitLayout(lost.get(0), layout -> layout.group("living").isEmpty());
     assertEquals(2, catalog.layout().nodes().stream().filter(Layout.Host::isUp).count());
     cluster.loseDisk(lost.get(0));
@@ -229,7 +227,7 @@ final class ManagedRecoveryTest {
                     .filter(Layout.Replica::isVoting)
                     .count()
                 == 2);
-    catalog.recoverGroup(wide).join();
+    catalog.recoverGroup(wide, cluster.stoppedNodes(remaining.get(0))).join();
     catalog.resumeMoves().join();
     cluster.start(lost.get(0));
     cluster.awaitLayout(

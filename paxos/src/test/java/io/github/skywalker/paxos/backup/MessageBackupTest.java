@@ -464,7 +464,7 @@ final class MessageBackupTest {
 
     // The waiting message stays until the restore, which must still know its former sender.
     holdsMessages = true;
-    catalog().recoverGroup(former).join();
+    catalog().recoverGroup(former, cluster.stoppedNodes(members.get(0))).join();
     LostMessages lost =
         new LostMessages(
             List.of(

@@ -101,7 +101,8 @@ final class RepeatedRecoveryTest {
     assertFalse(cluster.node(returning).groups().contains(former));
     assertEquals(Set.of(), removed);
 
-    int second = catalog.recoverGroup(first).join();
+    int second =
+        catalog.recoverGroup(first, cluster.stoppedNodes(cluster.placeOf(survivor))).join();
     ProposeResult next = cluster.node(returning).propose(second, bytes("new")).join();
     assertEquals("12", ManagedCluster.text(next.output()), next.detail());
     Wait.seconds(30).until(() -> removed.contains(former));

@@ -41,7 +41,12 @@ final class GroupRecoveryCommand extends RecoverGroupCommand {
 
   @Override
   protected int recover(int group) throws IOException {
-    if (call("JOURNEY", "RECOVER", Integer.toString(group)) instanceof Answer.Count id) {
+    String number = Integer.toString(group);
+    Answer answer =
+        stoppedNodes().isEmpty()
+            ? call("JOURNEY", "RECOVER", number)
+            : call("JOURNEY", "RECOVER", number, stoppedNodes());
+    if (answer instanceof Answer.Count id) {
       return (int) id.value();
     }
     throw new IOException("the server has not answered with the id of a group");

@@ -141,7 +141,11 @@ class JoinedRecoveryTest {
 
     try (RawClient early = new RawClient(servers.address(0), Duration.ofSeconds(60))) {
       assertEquals("+PONG", early.call("PING"));
-      Conditions.await("the recovery", () -> run(recover + " --accept-data-loss") == 0);
+      String accepted = recover + " --accept-data-loss";
+      Conditions.await("the refusal", () -> run(accepted) == 1 && said.contains("do not answer"));
+      String lost =
+          said.replaceFirst("(?s).*the nodes \\[(.*?)] do not answer.*", "$1").replace(" ", "");
+      Conditions.await("the recovery", () -> run(accepted + " --stopped " + lost) == 0);
       Conditions.await("the end of a connection from before the recovery", () -> isClosed(early));
     }
     Conditions.await("majorities", () -> run(recover) == 0);

@@ -8,6 +8,7 @@ import io.github.skywalker.api.LostMessages;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.paxos.backup.ClusterBackup;
+import io.github.skywalker.paxos.operations.Names;
 import io.github.skywalker.paxos.operations.Request;
 import java.util.HashMap;
 import java.util.List;
@@ -166,7 +167,7 @@ record BackupRoutes(Node node) {
     return orRefusal(() ->
         node.control()
             .catalog()
-            .recoverGroup(group)
+            .recoverGroup(group, Names.nodesOf(node, given.text("stopped")))
             .thenApply(id -> Response.json(OK, Map.of("group", id))));
   }
 

@@ -41,7 +41,7 @@ final class AdminRecoveryCommand extends RecoverGroupCommand {
     }
     if (hasArguments()) {
       throw new IllegalArgumentException(
-          "--lost-messages covers all groups and recovers none. Give no names, --all or"
+          "--lost-messages covers all groups and recovers none. Give no names, --all, --stopped or"
               + " --accept-data-loss with it.");
     }
     return printLostMessages(access.client(), out()) ? 0 : 1;
@@ -77,7 +77,12 @@ final class AdminRecoveryCommand extends RecoverGroupCommand {
   @Override
   protected int recover(int group) throws IOException {
     AdminAnswer answer =
-        access.client().change("/backup/recover", Map.of("group", group), AdminClient.READ_TIME);
+        access
+            .client()
+            .change(
+                "/backup/recover",
+                Map.of("group", group, "stopped", stoppedNodes()),
+                AdminClient.READ_TIME);
     if (answer.statusCode() != 200) {
       throw AdminClient.refusal(answer);
     }

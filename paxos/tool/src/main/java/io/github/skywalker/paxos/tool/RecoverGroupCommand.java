@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.tool;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Shard;
+import io.github.skywalker.paxos.operations.Parameter;
 import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.operations.TextTable;
 import java.io.IOException;
@@ -41,6 +42,18 @@ public abstract class RecoverGroupCommand implements Callable<Integer> {
       description = "recovers the groups; without this option, the command only shows their state")
   private boolean accepted;
 
+  @Option(
+      names = "--stopped",
+      paramLabel = "NODES",
+      description =
+          "confirms that these lost nodes have stopped: their ids or addresses, with commas")
+  private String stopped = "";
+
+  /** Returns the value of the option {@code --stopped}; empty if it is not given. */
+  protected final String stoppedNodes() {
+    return stopped;
+  }
+
   /** Returns {@link Catalog#outages}. */
   protected abstract List<Catalog.Outage> outages() throws IOException;
 
@@ -59,7 +72,7 @@ public abstract class RecoverGroupCommand implements Callable<Integer> {
   protected void afterRecoveries(PrintWriter out) {}
 
   final boolean hasArguments() {
-    return all || accepted || !names.isEmpty();
+    return all || accepted || !names.isEmpty() || !stopped.isEmpty();
   }
 
   final PrintWriter out() {
@@ -73,6 +86,7 @@ public abstract class RecoverGroupCommand implements Callable<Integer> {
       throw new IllegalArgumentException("Give either the names of groups or --all.");
     }
 
+    Parameter.STOPPED.check().accept(stopped);
     List<Catalog.Outage> outages = selected();
     if (outages.isEmpty()) {
       out.println("All groups have a majority.");
@@ -129,7 +143,8 @@ public abstract class RecoverGroupCommand implements Callable<Integer> {
     out.println(
         "Changes after these instances may be lost, even if they were acknowledged. The groups get"
             + " new ids. When a group has two members again, its newer replicas are set aside, and"
-            + " the others are deleted.");
+            + " the others are deleted. If the lost nodes are a majority of a group, make sure that"
+            + " they have stopped, and name them in --stopped.");
     out.flush();
   }
 

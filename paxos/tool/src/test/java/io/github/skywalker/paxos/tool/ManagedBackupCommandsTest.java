@@ -77,6 +77,7 @@ class ManagedBackupCommandsTest {
         expect(0, "backup --to " + whole + access, "3 groups");
         expect(0, "recover-group --all" + access, "All groups have a majority");
         expect(1, "recover-group pair --accept-data-loss" + access, "has a majority");
+        expect(2, "recover-group pair --stopped nonsense" + access, "the id of a node");
         expect(2, "recover-group" + access, "either");
 
         cluster.stop((door + 1) % 3);
@@ -105,7 +106,7 @@ class ManagedBackupCommandsTest {
       cluster.start(door);
       cluster.awaitLayout(
           door, all -> all.group("single").filter(group -> group.master() != 0).isPresent());
-      cluster.catalog(door).deleteGroup("pair").join();
+      cluster.catalog(door).deleteLostGroup("pair", cluster.stoppedNodes(door)).join();
       Await.seconds(30).until(() -> cluster.node(door).health().isReady());
       assertEquals("single", valuesOf(cluster.node(door), "single"));
     }
@@ -179,7 +180,13 @@ class ManagedBackupCommandsTest {
                     1,
                     "recover-group r" + access,
                     Integer.toString(cluster.id(members.get(0))) + "  "));
-        expect(0, "recover-group r --accept-data-loss" + access, "have lost these messages");
+        String recover =
+            "recover-group r --accept-data-loss --stopped " + cluster.address(members.get(1));
+        expect(1, recover + access, cluster.address(members.get(2)) + "] do not answer");
+        expect(
+            0,
+            recover + "," + cluster.address(members.get(2)) + access,
+            "have lost these messages");
         CorrespondentMachine.exchange(node, "r", "p", "new");
         assertEquals(List.of("lost", "new"), CorrespondentMachine.texts(node, "p", "got"));
 

@@ -188,6 +188,9 @@ class ManagedCommandsTest {
     expect(1, "delete-group " + word, "the checkpoints of group \"" + name + "\" for good");
     expect(0, "delete-group " + word + " --yes", "is deleted");
     expect(1, "delete-group " + word + " --yes", "no group with the name");
+    expect(0, "create-group short " + ManagedCluster.TYPE + " 3", "");
+    expect(1, "delete-lost-group short " + cluster.address(2), "still run, they acknowledge");
+    expect(0, "delete-lost-group short " + cluster.address(2) + " --yes", "is deleted");
 
     cluster.stop(2);
     cluster.nodeOptions = node -> node.dataDirectory(cluster.dataDirectory(2));

@@ -86,7 +86,8 @@ final class JourneyCommands {
         case "BACKUP/1", "BACKUP/2" -> backup.checkpoint(words);
         case "READ/5" -> backup.read(words);
         case "OUTAGES/0" -> new RecoveryCommands(node).outages();
-        case "RECOVER/1" -> new RecoveryCommands(node).recover(words.get(0));
+        case "RECOVER/1" -> new RecoveryCommands(node).recover(words.get(0), "");
+        case "RECOVER/2" -> new RecoveryCommands(node).recover(words.get(0), words.get(1));
         case "RESHARD/0" -> progress(groups.reshard(OptionalInt.empty()));
         case "RESHARD/1" -> progress(reshard(words.get(0)));
         default ->

@@ -7,6 +7,7 @@ import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.operations.MachineExceptions;
+import io.github.skywalker.paxos.operations.Names;
 import io.github.skywalker.paxos.operations.Request;
 import java.util.concurrent.CompletableFuture;
 
@@ -32,13 +33,14 @@ record RecoveryCommands(Node node) {
   }
 
   /** Recovers a group, and returns its new id. */
-  CompletableFuture<Reply> recover(String group) {
+  CompletableFuture<Reply> recover(String group, String stoppedNodes) {
     Integer id = Ints.tryParse(group);
     if (id == null || id < 0) {
       throw new IllegalArgumentException("Expected the id of a group; got " + group);
     }
-    return catalog()
-        .recoverGroup(id)
+    Catalog catalog = catalog();
+    return CompletableFuture.completedFuture(stoppedNodes)
+        .thenCompose(words -> catalog.recoverGroup(id, Names.nodesOf(node, words)))
         .thenApply(next -> Reply.number(next))
         .exceptionally(RecoveryCommands::error);
   }

@@ -11,7 +11,9 @@ import io.github.skywalker.testkit.sim.world.ManagedHosts;
 import io.github.skywalker.testkit.sim.world.Script;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /**
  * Stops one of the two members of a group, and recovers the group from the other. That node may
@@ -107,6 +109,13 @@ final class GroupRecovery {
     return members;
   }
 
+  private Set<Integer> stoppedNodes() {
+    return script.hosts.stream()
+        .filter(host -> !host.isUp())
+        .map(Host::nodeId)
+        .collect(Collectors.toSet());
+  }
+
   /** Recovers the group by a call on a host, and notes the new id. */
   private void recover(Host caller) {
     int former = id();
@@ -118,7 +127,7 @@ final class GroupRecovery {
                     .thenCompose(id ->
                         id > former
                             ? CompletableFuture.completedFuture(id)
-                            : catalog(caller).recoverGroup(former)))
+                            : catalog(caller).recoverGroup(former, stoppedNodes())))
         .ifPresent(ids::add);
   }
 

@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -148,8 +150,8 @@ final class RepairsRun {
     cluster.pass(2);
     cluster.call("the drain", () -> catalog.drain(members.get(0).nodeId()));
     cluster.require(
-        cluster.succeeds("the deletion", catalog.deleteGroup(NAME)),
-        "a group on a drained node can be deleted",
+        cluster.succeeds("the deletion", catalog.deleteLostGroup(NAME, idsOf(members))),
+        "a group on a stopped node can be deleted",
         "group %d is left",
         group);
     cluster.start(members);
@@ -219,7 +221,8 @@ final class RepairsRun {
     cluster.await(
         "the replica of the survivor", () -> Script.node(survivor).groups().contains(group));
     int recovered =
-        cluster.call("the recovery", () -> ManagedScript.catalog(survivor).recoverGroup(group));
+        cluster.call(
+            "the recovery", () -> ManagedScript.catalog(survivor).recoverGroup(group, idsOf(lost)));
     cluster.call("the end of the pause", () -> ManagedScript.catalog(survivor).resumeMoves());
     cluster.write(survivor, recovered);
 
@@ -258,7 +261,13 @@ final class RepairsRun {
     List<Host> cutOff = members.subList(1, 3);
     cluster.call("the pause", () -> ManagedScript.catalog(survivor).pauseMoves());
     cluster.part(cutOff, cluster.runningExcept(cutOff));
-    cluster.call("the recovery", () -> ManagedScript.catalog(survivor).recoverGroup(group));
+    cluster.require(
+        !cluster.succeeds("the recovery", ManagedScript.catalog(survivor).recoverGroup(group)),
+        "a majority that may run is not replaced without a confirmation",
+        "group %d is recovered",
+        group);
+    cluster.call(
+        "the recovery", () -> ManagedScript.catalog(survivor).recoverGroup(group, idsOf(cutOff)));
     cluster.write(cutOff.get(0), group);
     script.fabric.conditions().healAll();
     cluster.await(
@@ -268,6 +277,10 @@ final class RepairsRun {
     cutOff.forEach(host -> awaitSetAside(host, group));
     cutOff.forEach(host -> release(host, group));
     cluster.delete(NAME);
+  }
+
+  private static Set<Integer> idsOf(List<Host> hosts) {
+    return hosts.stream().map(Host::nodeId).collect(Collectors.toSet());
   }
 
   /* Replicas that are set aside. */

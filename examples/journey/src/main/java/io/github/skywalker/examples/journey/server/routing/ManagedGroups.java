@@ -134,7 +134,7 @@ public final class ManagedGroups extends Groups {
 
   @Override
   public @Nullable String refusal(Operation operation) {
-    return OperationWords.of(operation).equals("DELETE-GROUP")
+    return OperationWords.of(operation).matches("DELETE-(LOST-)?GROUP")
         ? "ERR that would delete keys; use \"journey reshard --groups\""
         : null;
   }
