@@ -368,8 +368,9 @@ public interface ClusterControl {
    * have opened the group, vote in it, have caught up, and are not closing.
    *
    * <p>A member whose machines run also needs another such member that has learned all its values.
-   * The call waits up to a lease for that member to report them. A replica whose state is in
-   * dispute is never safe to stop.
+   * The call waits up to a lease for that member to report them. In the same time, the node
+   * compares its states with those of the running full members. If that takes longer, repeat the
+   * call. A replica whose state is in dispute is never safe to stop.
    *
    * <p>The answer reserves nothing: stop one node at a time. A member that has failed without
    * closing its connections counts for up to one more lease.

@@ -28,7 +28,7 @@ public record Dispute(int group, long instance, int machineId, List<Replica> rep
    * @param release the name and checksum of the code of its machines, and the version of the
    *     library
    * @param hasLoadedCheckpoint whether it has started from a checkpoint, or has loaded one since
-   * @param isInMinority whether a majority of the members has one other digest
+   * @param isInMinority whether a majority of the full members has one other digest
    */
   public record Replica(
       int nodeId,

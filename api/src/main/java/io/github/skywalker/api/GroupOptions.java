@@ -512,17 +512,17 @@ public final class GroupOptions {
   }
 
   /**
-   * The least number of instances between two comparisons of the state with other nodes, if a
-   * machine offers a {@link StateMachine#stateDigest}. States are compared only after instances
-   * that are multiples of this number. A node leaves a multiple out while it still computes an
-   * earlier digest, or when digests have used up their share of the processor time. So a large
-   * state is compared less often.
+   * The number of instances between two regular comparisons of the state with other nodes, if a
+   * machine offers a {@link StateMachine#stateDigest}. They follow the instances that are multiples
+   * of this number. The replicas also compare their states some seconds after each change. A node
+   * leaves a multiple out while it still computes an earlier digest, or when digests have used up
+   * their share of the processor time. So a large state is compared less often.
    *
    * <p>Set it to the same value on all nodes, because only digests of the same instance are
    * compared.
    *
-   * <p>Default: 100,000, like {@link #checkpointInstances}, because a digest reads the whole state.
-   * Decrease it if digests are cheap, to find differences sooner.
+   * <p>Default: 100,000, like {@link #checkpointInstances}, because a digest may read the whole
+   * state.
    */
   public long digestInstances() {
     return values.digestInstances;

@@ -97,7 +97,7 @@ public record GroupReport(
     ENDED,
 
     /**
-     * The digest of the replica differs from that of a majority: see {@link Dispute}. It votes and
+     * Digests differ, and no majority has that of this replica: see {@link Dispute}. It votes and
      * executes commands, and refuses requests.
      */
     DISPUTED

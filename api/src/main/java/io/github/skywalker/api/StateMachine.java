@@ -303,18 +303,18 @@ public interface StateMachine {
   }
 
   /**
-   * Captures the current state for a comparison between the nodes. It is called only after
-   * instances that are multiples of {@link GroupOptions#digestInstances}, and a node may leave some
-   * of them out. It is also called for the {@linkplain Checkpoint#needsTrial trial} of a
-   * checkpoint. Like {@link Checkpoint#capture} it must be fast, because the execution waits for
-   * it: take a reference to immutable data or a snapshot, and leave the computation to {@link
-   * StateDigest#compute}.
+   * Captures the current state for a comparison between the nodes. It is called between two
+   * instances, some seconds after a change, and less often if digests take long. The result may be
+   * closed without a computation. It is also called for the {@linkplain Checkpoint#needsTrial
+   * trial} of a checkpoint. Like {@link Checkpoint#capture} it must be fast, because the execution
+   * waits for it: take a reference to immutable data or a snapshot, and leave the computation to
+   * {@link StateDigest#compute}.
    *
    * <p>If the digests of two nodes differ, the machine is not deterministic, or a node has lost a
    * part of its state. Each node logs an error with the group, the instance and the nodes, and
    * calls {@link NodeObserver#statesDiffer}. The group then has a {@link Dispute}: all states are
-   * kept, and a minority serves nothing until an operator decides. So releases that run side by
-   * side must compute the same digest.
+   * kept, and only a majority with equal digests serves until an operator decides. So releases that
+   * run side by side must compute the same digest.
    *
    * <p>Default: empty, for a machine whose state is not compared.
    *

@@ -589,6 +589,8 @@ final class DecisionTest {
       lab.start(1);
 
       lab.await(1, State.DISPUTED);
+      lab.start(2);
+      lab.await(0, State.SERVING);
       assertEquals(before + 12, lab.read(0));
     }
   }
@@ -600,13 +602,14 @@ final class DecisionTest {
     lab.write("x", 99);
     lab.doubling.add(0);
     lab.write("x", FaultyCounters.DIGEST_INSTANCES);
+    lab.throwing.addAll(List.of(0, 1, 2));
+    // The two still wait for the digest of the third, and then serve nothing.
+    lab.cluster.node(2).group("g").propose("bad".getBytes(UTF_8)).join();
     Wait.seconds(30).until(() -> lab.report(2).dispute().isPresent());
     lab.doubling.clear();
-    lab.throwing.addAll(List.of(0, 1, 2));
-    lab.cluster.node(2).group("g").propose("bad".getBytes(UTF_8)).join();
     lab.await(0, State.WAITING);
     lab.start(1);
-    lab.await(1, State.SERVING);
+    lab.await(1, State.DISPUTED);
   }
 
   @Test

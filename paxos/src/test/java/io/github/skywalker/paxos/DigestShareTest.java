@@ -23,8 +23,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The digests of one of three nodes take long, while a client writes. Rule Q19. */
 @Tag("extended")
@@ -72,8 +73,10 @@ final class DigestShareTest {
     return new byte[1];
   }
 
-  @Test
-  void theyTakeATwentiethOfTheTimeAndAreStillCompared() throws IOException {
+  /** With the greater distance of the rounds, all digests are answers to requests. Rule H23. */
+  @ParameterizedTest
+  @ValueSource(ints = {10, 100_000})
+  void theyTakeATwentiethOfTheTimeAndAreStillCompared(int distance) throws IOException {
     List<Runnable> slowTasks = new ArrayList<>();
     List<CompletableFuture<ProposeResult>> writes = new ArrayList<>();
     try (ManagedCluster cluster = new ManagedCluster(directory, 3)) {
@@ -81,7 +84,8 @@ final class DigestShareTest {
       cluster.worlds.put(0, slow);
       cluster.managedOptions =
           managed ->
-              managed.groupType("t", group -> group.machine(new Digested()).digestInstances(10));
+              managed.groupType(
+                  "t", group -> group.machine(new Digested()).digestInstances(distance));
       cluster.startFirst(3).catalog(0).createGroup("g", "t", 3).join();
       try (VirtualClient client = VirtualClient.connect(cluster.address(1))) {
         GroupHandle group = client.handle("g");

@@ -239,9 +239,15 @@ final class EphemeralDisputesTest {
   void aCorrectedReleaseIsRolledOutIfTheWitnessOfAWaitingGroupInDisputeIsDown() throws IOException {
     replaceThirdByWitness();
     lab.write("x", 100);
-    beginDispute(0);
+    SlowLoops digests = new SlowLoops(); // The dispute would refuse the command.
+    digests.take(lab.cluster.worlds.get(0), "digest");
+    lab.doubling.add(0);
+    lab.write("x", FaultyCounters.DIGEST_INSTANCES);
     lab.throwing.addAll(List.of(0, 1));
     failAtBad(0, 1);
+    lab.doubling.clear();
+    digests.giveBack(lab.cluster.worlds.get(0));
+    Wait.seconds(30).until(() -> lab.report(1).dispute().isPresent());
     lab.cluster.stop(6);
     Node corrected = start(3);
     awaitMove();

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.common.collect.Sets;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.ClusterControl;
@@ -10,6 +11,7 @@ import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.LocalReplica;
+import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.StateDigest;
@@ -48,6 +50,15 @@ final class FaultyCounters implements AutoCloseable {
   /** The places whose machines count each command twice. */
   final Set<Integer> doubling = new HashSet<>();
 
+  /** The places whose machines count each command three times. */
+  final Set<Integer> tripling = new HashSet<>();
+
+  /** The places whose machines add one when they load a checkpoint. */
+  final Set<Integer> misloading = new HashSet<>();
+
+  /** The number of digests that all machines have computed. */
+  int computedDigests;
+
   /** The places whose machines fail to write a checkpoint. */
   final Set<Integer> uncapturing = new HashSet<>();
 
@@ -58,6 +69,7 @@ final class FaultyCounters implements AutoCloseable {
   final VirtualClient client;
   final int group;
   private final int keptInstances;
+  private final int digestInstances;
   private final Counter[] machines = new Counter[PLACES];
   private final boolean isEphemeral;
   private final boolean hasCheckpoints;
@@ -72,7 +84,7 @@ final class FaultyCounters implements AutoCloseable {
 
     @Override
     public byte[] execute(Execution command) {
-      count += doubling.contains(place) ? 2 : 1;
+      count += tripling.contains(place) ? 3 : doubling.contains(place) ? 2 : 1;
       byte[] value = command.copyValue();
       if (Arrays.equals(value, FATAL)
           || (throwing.contains(place) && ManagedCluster.text(value).equals("bad"))) {
@@ -89,7 +101,12 @@ final class FaultyCounters implements AutoCloseable {
     @Override
     public Optional<StateDigest> stateDigest() {
       byte[] held = query(new byte[0]);
-      return hasDigests ? Optional.of(() -> held) : Optional.empty();
+      StateDigest digest =
+          () -> {
+            computedDigests++;
+            return held;
+          };
+      return hasDigests ? Optional.of(digest) : Optional.empty();
     }
 
     @Override
@@ -118,7 +135,7 @@ final class FaultyCounters implements AutoCloseable {
       if (unloading.contains(place)) {
         throw new IllegalStateException("an unknown layout");
       }
-      count = in.readLong();
+      count = in.readLong() + (misloading.contains(place) ? 1 : 0);
     }
   }
 
@@ -143,9 +160,25 @@ final class FaultyCounters implements AutoCloseable {
     return new FaultyCounters(directory, 5, false, false);
   }
 
+  /** The replicas compare their states only on request, as in a young group with the defaults. */
+  static FaultyCounters withoutRounds(Path directory) throws IOException {
+    return new FaultyCounters(directory, 1000, false, true, Integer.MAX_VALUE);
+  }
+
   private FaultyCounters(
       Path directory, int keptInstances, boolean isEphemeral, boolean hasCheckpoints)
       throws IOException {
+    this(directory, keptInstances, isEphemeral, hasCheckpoints, DIGEST_INSTANCES);
+  }
+
+  private FaultyCounters(
+      Path directory,
+      int keptInstances,
+      boolean isEphemeral,
+      boolean hasCheckpoints,
+      int digestInstances)
+      throws IOException {
+    this.digestInstances = digestInstances;
     this.keptInstances = keptInstances;
     this.isEphemeral = isEphemeral;
     this.hasCheckpoints = hasCheckpoints;
@@ -180,7 +213,7 @@ final class FaultyCounters implements AutoCloseable {
                       machines[place] = new Counter(place);
                       options
                           .machine(machines[place])
-                          .digestInstances(DIGEST_INSTANCES)
+                          .digestInstances(digestInstances)
                           .checkpointInstances(40)
                           .keptCheckpoints(1)
                           .keptInstances(keptInstances);
@@ -189,7 +222,7 @@ final class FaultyCounters implements AutoCloseable {
   }
 
   void startWitness(int place) throws IOException {
-    cluster.witnesses = Set.of(place);
+    cluster.witnesses = Sets.union(cluster.witnesses, Set.of(place)).immutableCopy();
     cluster.managedOptions = managed -> managed.join(joinAddresses(0));
     cluster.start(place);
   }
@@ -265,10 +298,23 @@ final class FaultyCounters implements AutoCloseable {
     long before = read(wrong);
     Wait.seconds(30).until(() -> machines[wrong].count == before);
     doubling.add(wrong);
-    write("x", commands);
+    // Without a third state, the first comparison stops the group.
+    hasDigests = runningFullMembers(wrong) > 2;
+    write("x", commands - 1);
+    Wait.seconds(30).until(() -> machines[wrong].count == before + 2L * (commands - 1));
+    hasDigests = true;
+    write("x", 1);
     Wait.seconds(30).until(() -> machines[wrong].count == before + 2L * commands);
     doubling.clear();
     Wait.seconds(30).until(() -> report(wrong).dispute().isPresent());
+  }
+
+  private long runningFullMembers(int place) {
+    Membership members = report(place).membership();
+    return cluster.runningNodes().stream()
+        .map(node -> node.self().nodeId())
+        .filter(id -> members.contains(id) && !cluster.witnesses.contains(cluster.placeOf(id)))
+        .count();
   }
 
   ControlResult resolve(int at, int right) {

@@ -37,8 +37,7 @@ final class LaggingKeeperTest {
       lab.beginDispute(2, FaultyCounters.DIGEST_INSTANCES);
       lab.cluster.stop(2);
       lab.start(0);
-      lab.await(0, State.SERVING);
-      Wait.seconds(30).until(() -> lab.report(0).dispute().isPresent());
+      lab.await(0, State.DISPUTED);
       assertEquals(Status.OK, lab.resolve(1, 0).status());
       lab.await(1, State.REBUILDING);
 
@@ -78,8 +77,7 @@ final class LaggingKeeperTest {
         lab.cluster.loseDisk(2);
       }
       lab.start(0);
-      lab.await(0, State.SERVING);
-      Wait.seconds(30).until(() -> lab.report(0).dispute().isPresent());
+      lab.await(0, State.DISPUTED);
       assertEquals(Status.OK, lab.resolve(1, 0).status());
       lab.await(1, State.REBUILDING);
       if (others.equals("new disk")) {

@@ -103,7 +103,7 @@ final class PlannedSkipTest {
       lab.beginDispute(0, FaultyCounters.DIGEST_INSTANCES);
       lab.start(1);
       Wait.seconds(30).until(() -> lab.repairs(1) > 0);
-      lab.await(1, State.SERVING);
+      lab.await(1, State.DISPUTED);
       assertEquals(failed, lab.report(1).chosenUpTo());
 
       assertEquals(Status.OK, lab.resolve(2, 2).status());

@@ -109,7 +109,7 @@ public final class Group {
         };
     Runnable advance = () -> onNews.accept(this, HeartbeatState.News.PROGRESS);
     Wiring wiring = new Wiring();
-    Consumer<Event> post = this::post;
+    Consumer<Event> post = wiring; // A method reference would be another object.
     Consumer<IOException> logFailed = this::logFailed;
     this.newMachines = new NewMachines(context.node(), options);
     this.groupLog =
@@ -191,6 +191,7 @@ public final class Group {
             applier,
             reads,
             survey,
+            results.comparisons(),
             checkpointing,
             announce,
             advance);
@@ -241,7 +242,13 @@ public final class Group {
           MachineResults.Host,
           LifeLoop.Host,
           ProposalCheck.Facts,
-          Applier.ValueReader {
+          Applier.ValueReader,
+          Consumer<Event> {
+    @Override
+    public void accept(Event event) {
+      groupLoop.post(event);
+    }
+
     @Override
     public Situation situation() {
       return LifeInputs.situation(parts, kept);
@@ -320,10 +327,6 @@ public final class Group {
     groupLoop.step(event);
   }
 
-  private void post(Event event) {
-    groupLoop.post(event);
-  }
-
   /** Refuses proposals until the group has confirmed the instance of the machines. Rule V7. */
   void doubtStoredState() {
     storedStateCheck = new StoredStateCheck(parts, kept);
@@ -360,6 +363,10 @@ public final class Group {
 
   public ReplicaSurvey survey() {
     return survey;
+  }
+
+  public Comparisons comparisons() {
+    return parts.comparisons();
   }
 
   public GroupCopies copies() {

@@ -115,8 +115,8 @@ public final class GroupCopies {
   /**
    * Asks the other replicas now whether a step may be made. Rule I6.
    *
-   * @return false if the remaining replicas only have to catch up. For any other obstacle, the
-   *     future fails with a {@link NodeException} that explains it.
+   * @return false if the remaining replicas only have to catch up, or to compare their states. For
+   *     any other obstacle, the future fails with a {@link NodeException} that explains it.
    */
   public CompletableFuture<Boolean> confirm(
       Remainder.Step step, List<Integer> leaving, List<Integer> remaining, long needed) {
@@ -129,8 +129,22 @@ public final class GroupCopies {
           SurveyedWaits waits = new SurveyedWaits(parts.life().view().dispute(), answers);
           copies.complete(node -> waits.counted(told(node, survey), leaving.contains(node)));
         };
+    // The callback is added first, so that no difference is found between the two checks.
+    CompletableFuture<Boolean> isSafe =
+        copies.thenApply(known -> {
+          Remainder remainder = remainder(leaving, remaining, needed, known);
+          return decide(step, remainder) && isCompared(step, remainder, remaining);
+        });
     parts.context().loop().execute(() -> parts.survey().ask(asked, done));
-    return copies.thenApply(known -> decide(step, remainder(leaving, remaining, needed, known)));
+    return isSafe;
+  }
+
+  /** The state that leaves may be the only right one. Rule I10. Thread: group loop. */
+  private boolean isCompared(Remainder.Step step, Remainder remainder, List<Integer> remaining) {
+    boolean givesUpState =
+        (step == Remainder.Step.MOVE || step == Remainder.Step.SHRINK)
+            && remainder.leaving().stream().anyMatch(Copy::isIntact);
+    return !givesUpState || parts.comparisons().allowsMove(remaining);
   }
 
   private boolean canAnswer(int node) {

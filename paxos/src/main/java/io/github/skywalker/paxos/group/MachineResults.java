@@ -64,7 +64,7 @@ final class MachineResults implements ApplyListener {
   private final LifeLoop life;
   private final Proposals proposals;
   private final Probe probe;
-  private final StateCapture stateCapture;
+  private final Comparisons comparisons;
 
   /** Whether the group was stopped or removed, rather than halted. */
   private volatile boolean stopped;
@@ -102,7 +102,12 @@ final class MachineResults implements ApplyListener {
     this.proposals = proposals;
     this.probe = services.probe();
 
-    this.stateCapture = new StateCapture(context, services.peers().comparison(), status, life);
+    this.comparisons = new Comparisons(context, services.peers(), status, life, host);
+  }
+
+  /** Thread: any. */
+  Comparisons comparisons() {
+    return comparisons;
   }
 
   /** Notes that the group was stopped or removed. Thread: any. */
@@ -301,7 +306,7 @@ final class MachineResults implements ApplyListener {
   public void applied(long instance) {
     passOnAnswers();
     probe.applied(options.id(), instance);
-    stateCapture.applied(instance, host.applier());
+    comparisons.applied(instance);
   }
 
   @Override
@@ -311,7 +316,7 @@ final class MachineResults implements ApplyListener {
 
   @Override
   public void restored(long instance) {
-    stateCapture.restored();
+    comparisons.restored();
     log.debug(
         "Group {}: the machines have loaded the checkpoint of instance {}.",
         context.groupLabel(),

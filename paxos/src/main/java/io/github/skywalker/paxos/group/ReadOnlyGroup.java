@@ -92,6 +92,11 @@ public final class ReadOnlyGroup implements GroupMembers {
     return new GroupCopies(parts).own();
   }
 
+  /** See {@link Comparisons#demand}. A comparison changes no state. */
+  public List<Integer> demandComparison(long instance) {
+    return parts.comparisons().demand(instance);
+  }
+
   /** Whether this replica has no state machines, because it belongs to a witness. */
   public boolean isWitness() {
     return parts.isWitness();

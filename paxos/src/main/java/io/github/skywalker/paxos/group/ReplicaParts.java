@@ -29,6 +29,7 @@ record ReplicaParts(
     Applier applier,
     GroupReads reads,
     ReplicaSurvey survey,
+    Comparisons comparisons,
     @Nullable GroupCheckpointing checkpointing,
     Runnable announce,
     Runnable advance)

@@ -206,7 +206,7 @@ public final class ReplicaSurvey {
     Survey.Machines machines =
         switch (answer.getState()) {
           case RUNNING ->
-              answer.getDispute().getStanding() == DisputeRecord.Standing.OUTVOTED
+              DisputeCodec.read(answer.getDispute()).isOutvoted()
                   ? Survey.Machines.OUTVOTED
                   : Survey.Machines.RUNNING;
           case FAILED -> Survey.Machines.FAILED;

@@ -1,49 +1,55 @@
 package io.github.skywalker.paxos.group;
 
-import static io.github.skywalker.util.PrintableCopy.printable;
-
 import io.github.skywalker.api.GroupOptions;
-import io.github.skywalker.api.Member;
 import io.github.skywalker.machine.Applier;
+import io.github.skywalker.paxos.group.digest.Compared;
 import io.github.skywalker.paxos.group.digest.StateComparison;
 import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.life.DisputeState;
 import io.github.skywalker.paxos.protocol.life.Evidence;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.GroupContext;
-import io.github.skywalker.util.MemoryAlarm;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 /**
- * Captures the states of the machines of one group when a comparison with other nodes is due: after
- * each instance that is a multiple of {@link GroupOptions#digestInstances}. So all nodes capture
- * their states after the same instances, except for those that they skip (Rule Q19). Thread: apply
- * loop.
+ * Captures the states of the machines of one group for a comparison with other nodes, and keeps the
+ * last result. It captures after the instances that {@link Comparisons} names, and after the
+ * multiples of {@link GroupOptions#digestInstances} that the budget allows (Rule Q19). Thread:
+ * apply loop, unless a method says otherwise.
  */
-final class StateCapture {
+final class StateCapture implements StateComparison.Listener {
 
-  private static final Logger log = LoggerFactory.getLogger(StateCapture.class);
+  private static final AtomicIntegerFieldUpdater<StateCapture> UNTOLD =
+      AtomicIntegerFieldUpdater.newUpdater(StateCapture.class, "untold");
 
-  private final GroupOptions options;
   private final GroupContext context;
-  private final StateComparison comparison;
+  private final NodeServices.Peers peers;
   private final ReplicaStatus status;
   private final LifeLoop life;
 
   /** Whether the machines have loaded a checkpoint. */
   private boolean hasLoaded;
 
+  /** Whether a state was captured since the start, or since the last load. */
+  private boolean hasCaptured;
+
+  /** Whether no machine had a digest at the last look. */
+  private volatile boolean isBlank;
+
+  private volatile Compared compared = Compared.NONE;
+
+  /** The number of differences that the life of the replica has not got yet. */
+  private volatile int untold;
+
   StateCapture(
-      GroupContext context, StateComparison comparison, ReplicaStatus status, LifeLoop life) {
+      GroupContext context, NodeServices.Peers peers, ReplicaStatus status, LifeLoop life) {
     this.context = context;
-    this.options = context.options();
-    this.comparison = comparison;
+    this.peers = peers;
     this.status = status;
     this.life = life;
   }
@@ -51,50 +57,94 @@ final class StateCapture {
   /** Called when the machines have loaded a checkpoint. */
   void restored() {
     hasLoaded = true;
+    hasCaptured = false;
   }
 
-  /** Called after each instance. Captures the states if a comparison is due. */
-  void applied(long instance, Applier applier) {
-    DisputeState dispute = life.view().dispute();
-    if (dispute.isOverruled() || !(dispute.needsDigestOf(instance) || isDue(instance))) {
-      return;
+  boolean hasCaptured() {
+    return hasCaptured;
+  }
+
+  /** Returns whether any machine offers a digest. It computes none. */
+  boolean hasDigests(Applier applier) {
+    if (isBlank || !hasCaptured) {
+      isBlank = !peers.comparison().hasStates(context.options().id(), applier.captures()::digests);
     }
-    StateComparison.Source source = source(applier, dispute.decision(), instance);
-    try {
-      comparison.compare(options.id(), instance, applier.captures()::digests, source);
-    } catch (IOException | RuntimeException | Error fault) {
-      MemoryAlarm.check(fault);
-      log.warn(
-          "Group {}: the state at instance {} could not be captured for a comparison with other"
-              + " nodes. The next comparison is after {} instances.",
-          context.groupLabel(),
-          instance,
-          options.digestInstances(),
-          printable(fault));
-      source.ended().run();
+    return !isBlank;
+  }
+
+  /**
+   * Called after each instance. Captures the states if a comparison is due.
+   *
+   * @param isWanted whether a request names this instance
+   */
+  void applied(long instance, Applier applier, boolean isWanted) {
+    DisputeState dispute = life.view().dispute();
+    if (!dispute.isOverruled() && (dispute.needsDigestOf(instance) || isDue(instance))) {
+      capture(applier, source(applier, isWanted));
+    } else if (isWanted) {
+      answer(applier);
     }
   }
 
   private boolean isDue(long instance) {
+    GroupOptions options = context.options();
     return instance % options.digestInstances() == 0
-        && comparison.takes(options.id(), instance / options.digestInstances());
+        && peers.comparison().takes(options.id(), instance / options.digestInstances());
   }
 
-  private StateComparison.Source source(Applier applier, Decision decision, long instance) {
-    GroupView now = status.view();
-    Set<Integer> hosts = new TreeSet<>(now.peers().keySet());
-    now.membership().members().stream().map(Member::nodeId).forEach(hosts::add);
+  /** Answers a request for the last applied instance. */
+  void answer(Applier applier) {
+    StateComparison.Source source = source(applier, true);
+    if (peers.comparison().takesRequest(context.options().id(), applier.appliedUpTo(), source)) {
+      capture(applier, source);
+    }
+  }
+
+  private void capture(Applier applier, StateComparison.Source source) {
+    hasCaptured = true;
+    peers
+        .comparison()
+        .compare(
+            context.options().id(), applier.appliedUpTo(), applier.captures()::digests, source);
+  }
+
+  private Set<Integer> hosts() {
+    Set<Integer> hosts = new TreeSet<>(status.view().peers().keySet());
+    hosts.addAll(status.roles().full());
+    hosts.removeIf(node -> node == context.node() || peers.grants().isWitness(node));
+    return hosts;
+  }
+
+  /** Returns the other nodes that take part in requests. Thread: any. */
+  Set<Integer> askedHosts() {
+    Set<Integer> hosts = hosts();
+    hosts.removeIf(node -> !peers.comparison().answersRequests(node) || lacksGroup(node));
+    return hosts;
+  }
+
+  /** A node that has just started may ask before it has reported its replica. */
+  private boolean lacksGroup(int node) {
+    ReplicaFacts facts = peers.facts().find(node, context.options().id());
+    return !facts.isOpen() && facts.presence() != ReplicaFacts.Presence.UNREPORTED;
+  }
+
+  private StateComparison.Source source(Applier applier, boolean isAnswer) {
+    long instance = applier.appliedUpTo();
+    Decision decision = life.view().dispute().decision();
     List<Class<?>> code = new ArrayList<>();
     applier.machines().inOrderOfOptions().forEach(machine -> code.add(machine.getClass()));
     long generation = life.generation();
+    // A node of 0.8.0 would keep the digests of other instances, and never have its own for them.
+    boolean isForAll = !isAnswer || instance % context.options().digestInstances() == 0;
     return new StateComparison.Source(
         code,
         hasLoaded,
         decision.round(),
         generation,
-        now.membership().members(),
-        hosts,
-        found -> life.post(new LifeEvent.Compared(found)),
+        Set.copyOf(status.roles().full()),
+        isForAll ? hosts() : askedHosts(),
+        isAnswer,
+        this,
         (machine, digest) -> {
           Evidence named = decision.named();
           if (named != null && named.instance() == instance && named.machine() == machine) {
@@ -106,5 +156,54 @@ final class StateCapture {
             life.post(new LifeEvent.ProofEnded(decision.round(), generation));
           }
         });
+  }
+
+  /* The results. Thread: any. */
+
+  @Override
+  public void differ(Evidence found, long delayNanos) {
+    UNTOLD.incrementAndGet(this);
+    Runnable tell =
+        () -> {
+          life.step(new LifeEvent.Compared(found));
+          UNTOLD.decrementAndGet(this);
+        };
+    if (delayNanos == 0) {
+      context.loop().execute(tell);
+    } else {
+      context.loop().at(context.clock().nanos() + delayNanos, tell);
+    }
+  }
+
+  @Override
+  public void compared(long instance, long generation, int node, int boot) {
+    GroupView view = status.view();
+    compared =
+        compared.with(
+            generation,
+            node,
+            boot,
+            instance,
+            each -> view.membership().contains(each) || view.peers().containsKey(each));
+  }
+
+  boolean hasUntoldDifference() {
+    return untold > 0;
+  }
+
+  boolean isBlank() {
+    return isBlank;
+  }
+
+  /**
+   * Returns the nodes among some whose present machines are not compared with those of this
+   * replica, after an instance or a later one.
+   */
+  List<Integer> lacking(long instance, List<Integer> nodes) {
+    Compared last = compared;
+    long generation = life.generation();
+    return nodes.stream()
+        .filter(node -> last.upTo(generation, node, peers.grants().bootOf(node)) < instance)
+        .toList();
   }
 }

@@ -16,8 +16,10 @@ import io.github.skywalker.paxos.runtime.codec.MessageCodec.MalformedMessageExce
 import io.github.skywalker.paxos.runtime.codec.Phase2Codec;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Envelope.MessageCase;
+import io.github.skywalker.proto.StateDigests;
 import io.github.skywalker.util.NotInlined;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -279,14 +281,19 @@ final class GroupHandlers {
     if (dropsForLog(node)) {
       return;
     }
-    Mailbox mailbox = resources.loops().mailboxOf(group.id());
-    group
-        .survey()
-        .compareRound(
-            message.getStateDigests().getRound(),
-            task -> mailbox.offer(node, Mailbox.cost(message), task));
-    peers.comparison.received(
-        group.id(), node, message.getStateDigests(), group.view().membership().members());
+    StateDigests digests = message.getStateDigests();
+    if (digests.getWanted() > 0) {
+      group.comparisons().asked(digests.getWanted(), digests.getIsUrgent());
+    } else if (!group.isWitness()) {
+      Mailbox mailbox = resources.loops().mailboxOf(group.id());
+      group
+          .survey()
+          .compareRound(
+              digests.getRound(), task -> mailbox.offer(node, Mailbox.cost(message), task));
+      peers.comparison.received(
+          group.id(), node, digests, Set.copyOf(group.status().roles().full()));
+      group.comparisons().resume(); // Frees the digests later.
+    }
   }
 
   private void refuse(int node, String why) {

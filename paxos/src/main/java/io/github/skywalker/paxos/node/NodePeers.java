@@ -36,6 +36,7 @@ import io.github.skywalker.paxos.runtime.StaticFounding;
 import io.github.skywalker.paxos.runtime.codec.HeartbeatCodec;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Envelope.MessageCase;
+import io.github.skywalker.proto.StartRecord;
 import io.github.skywalker.util.Clock;
 import java.io.IOException;
 import java.util.Collection;
@@ -159,7 +160,8 @@ public final class NodePeers {
               clock,
               lease,
               options.observer(),
-              resources.labels());
+              resources.labels(),
+              this::answersDigestRequests);
       LeaseTime counted =
           new LeaseTime(options.maxClockDriftPpm(), Clock.MIN_DETECTED_SUSPENSION_NANOS);
       this.heartbeats =
@@ -213,6 +215,13 @@ public final class NodePeers {
         .liveness()
         .connected(node, message -> network.send(node, Network.Lane.PROMPT, message));
     startCheck.answered(node);
+    comparison.connected();
+  }
+
+  /** The requests came with format 9. They store nothing, so they need no finalized upgrade. */
+  private boolean answersDigestRequests(int node) {
+    StartRecord start = admission.startOf(node);
+    return start != null && start.getNewestFormat() >= 9;
   }
 
   /**

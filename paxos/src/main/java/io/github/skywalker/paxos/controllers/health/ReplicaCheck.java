@@ -55,6 +55,12 @@ public final class ReplicaCheck {
 
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+  /** A check continues the comparisons of another one that has ended within this time. */
+  private static final long GOAL_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** The instances for whose comparison a check has waited in vain, by group. */
+  private record Goals(Map<Integer, Long> instances, long checkedAt) {}
+
   private final int self;
   private final Labels labels;
   private final Map<Integer, ReadOnlyGroup> groups;
@@ -64,6 +70,9 @@ public final class ReplicaCheck {
 
   /** The groups in the log that were not opened since the start. */
   private final Set<Integer> unopened = ConcurrentHashMap.newKeySet();
+
+  /** Null if the last check of a stop has not waited for a comparison. Thread: its loop. */
+  private @Nullable Goals unfinished;
 
   public ReplicaCheck(
       FactReader reader, Supplier<Links> links, Subscription changes, Labels labels) {
@@ -184,25 +193,38 @@ public final class ReplicaCheck {
     long deadline = reader.clock().nanos() + lease.toNanos();
     Map<Integer, Long> known = new HashMap<>();
     return CompletableFuture.completedFuture(known)
-        .thenComposeAsync(empty -> checkStop(empty, deadline, loop), loop);
+        .thenComposeAsync(empty -> checkStop(empty, openGoals(), deadline, loop), loop);
+  }
+
+  /** Comparisons can outlast a check. With new goals, no check of a busy node would pass then. */
+  private Map<Integer, Long> openGoals() {
+    Goals last = unfinished;
+    return last == null || reader.clock().nanos() - last.checkedAt > GOAL_NANOS
+        ? new HashMap<>()
+        : new HashMap<>(last.instances);
   }
 
   /**
-   * Repeats the check while other members only have to learn values. Their number tells nothing: a
-   * few values on a slow link can take minutes.
+   * Repeats the check while other members only have to learn values, or to compare their states.
+   * The number of values tells nothing: a few on a slow link can take minutes.
    *
    * @param known the last chosen instance of each group, at its first check
+   * @param goals the instance of each group from which a comparison counts. Rule I10.
    */
   private CompletableFuture<StopCheck> checkStop(
-      Map<Integer, Long> known, long deadline, RunLoop loop) {
+      Map<Integer, Long> known, Map<Integer, Long> goals, long deadline, RunLoop loop) {
     Warnings found = new Warnings();
     boolean isLearning = false;
+    boolean isComparing = false;
     for (ReadOnlyGroup group : groups.values()) {
       GroupView view = group.view();
       if (!view.membership().contains(self) || group.life().hasEnded()) {
         continue;
       }
       long needed = known.computeIfAbsent(group.id(), first -> view.chosenUpTo());
+      // First, so that the facts contain each dispute that the comparison has begun.
+      List<Integer> uncompared =
+          group.demandComparison(goals.computeIfAbsent(group.id(), _ -> needed));
       GroupFacts facts = reader.of(group);
       long near = Math.max(view.membership().version(), view.chosenUpTo() - Replica.NEAR_INSTANCES);
       long goal = Math.max(near, needed);
@@ -210,19 +232,31 @@ public final class ReplicaCheck {
       if (reason != null) {
         isLearning |= afterStop(facts, near).obstacle(Step.STOP).isEmpty();
         found.add(explain(reason, facts, goal), group.id());
+      } else if (!uncompared.isEmpty()) {
+        isComparing = true;
+        found.add(explain(uncompared), group.id());
       }
     }
+    unfinished = isComparing ? new Goals(goals, reader.clock().nanos()) : null;
+    isLearning |= isComparing;
     if (!isLearning || reader.clock().nanos() - deadline >= 0) {
       return CompletableFuture.completedFuture(new StopCheck(named(found)));
     }
     Executor later = task -> loop.at(reader.clock().nanos() + POLL_NANOS, task);
     return CompletableFuture.completedFuture(known)
-        .thenComposeAsync(same -> checkStop(same, deadline, loop), later);
+        .thenComposeAsync(same -> checkStop(same, goals, deadline, loop), later);
   }
 
   private Remainder afterStop(GroupFacts facts, long needed) {
     Set<Links.Link> cut = links.get().cut();
     return facts.afterStop(self, needed, (one, other) -> cut.contains(Links.Link.of(one, other)));
+  }
+
+  private String explain(List<Integer> uncompared) {
+    return String.format(
+        "the state of %s is not compared with those of the nodes %s yet, and may be the only right"
+            + " one. Repeat the check",
+        name(self), labels.ofNodes(uncompared));
   }
 
   private String explain(Reason reason, GroupFacts facts, long needed) {

@@ -8,6 +8,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.LongFunction;
 
 /**
  * Computes the digests of a node within its budget, and chooses the rounds that have digests. Rules
@@ -48,6 +49,31 @@ public final class DigestWork {
   /** See {@link DigestSchedule.Rounds#take}. */
   synchronized boolean take(DigestSchedule.Rounds rounds, long round, boolean isComputing) {
     return rounds.take(round, isComputing, clock.nanos());
+  }
+
+  /** Calls the schedule, or the rounds of a group, with the present time. */
+  synchronized <T> T now(LongFunction<T> call) {
+    return call.apply(clock.nanos());
+  }
+
+  /** See {@link DigestSchedule#nextTurn}. */
+  synchronized long nextTurn() {
+    return schedule.nextTurn(clock.nanos());
+  }
+
+  /** See {@link DigestSchedule#captured}. */
+  synchronized void captured(long nanos) {
+    schedule.captured(nanos, clock.nanos());
+  }
+
+  /** See {@link DigestSchedule#mayCapture}. */
+  synchronized boolean mayCapture() {
+    return schedule.mayCapture(clock.nanos());
+  }
+
+  /** See {@link DigestSchedule.Rounds#begin}. */
+  synchronized void begin(DigestSchedule.Rounds rounds) {
+    rounds.begin(clock.nanos());
   }
 
   /** Counts work for the present round of a group. */

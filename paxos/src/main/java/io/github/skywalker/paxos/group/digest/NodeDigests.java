@@ -53,6 +53,11 @@ record NodeDigests(
     return (application.isEmpty() ? "" : application + ", ") + "Skywalker " + library;
   }
 
+  /** Returns the boot count of the node. See {@code Life.generation}. */
+  int boot() {
+    return (int) (generation >>> Integer.SIZE);
+  }
+
   /** Returns the digest of one machine; empty if this node has computed none. */
   Optional<Evidence.Digest> of(int machine) {
     return Optional.ofNullable(digests.get(machine))

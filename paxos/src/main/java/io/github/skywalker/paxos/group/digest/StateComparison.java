@@ -4,10 +4,10 @@ import static io.github.skywalker.util.PrintableCopy.printable;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
-import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.protocol.budget.DigestSchedule;
 import io.github.skywalker.paxos.protocol.life.Evidence;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.StateDigests;
@@ -18,6 +18,7 @@ import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.Version;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,17 +29,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Compares the states of the machines of this node with those of other nodes, for all groups.
  *
- * <p>The apply loops capture the states after certain instances, the same ones on all nodes. This
- * class computes their digests in the background, sends them to the nodes that host the group, and
- * compares them with the digests that those nodes send. Each node reports the differences that it
- * finds. It waits for a moment first, so that one line of the log names all nodes and groups.
+ * <p>The apply loops capture the states after the instances that requests name, and in regular
+ * rounds. This class computes their digests in the background, sends them to the nodes that host
+ * the group, and compares them with the digests that those nodes send. Each node reports the
+ * differences that it finds. It waits for a moment first, so that one line of the log names all
+ * nodes and groups.
  *
  * <p>Idle groups execute nothing, so they are not compared. Thread: any.
  */
@@ -53,6 +56,9 @@ public final class StateComparison {
   /** The number of groups that one line of the log names. */
   private static final int MAX_NAMED = 10;
 
+  /** A captured state may hold files or memory, so requests wait while this many are open. */
+  private static final int MAX_OPEN_CAPTURES = 8;
+
   private static final Logger log = LoggerFactory.getLogger(StateComparison.class);
 
   /**
@@ -60,11 +66,11 @@ public final class StateComparison {
    *
    * @param machines the classes of the machines
    * @param hasLoaded whether the machines have loaded a checkpoint since the start of the node
-   * @param members the present members of the group
-   * @param hosts the ids of all nodes that are known to host the group
+   * @param members the ids of the present full members of the group
+   * @param hosts the ids of the nodes that get the digests
+   * @param isAnswer whether the nodes wait for a message, also if there is no digest
    * @param round see {@link Evidence.Digest#round}
    * @param generation see {@link Evidence.Digest#generation}
-   * @param listener is told each difference at once, and must not block. Rule H8.
    * @param computed is told the own digest of each machine, by its id, and must not block
    * @param ended runs after these digests, also if there are none, unless one was cancelled
    */
@@ -73,11 +79,26 @@ public final class StateComparison {
       boolean hasLoaded,
       int round,
       long generation,
-      Set<Member> members,
+      Set<Integer> members,
       Set<Integer> hosts,
-      Consumer<Evidence> listener,
+      boolean isAnswer,
+      Listener listener,
       BiConsumer<Integer, Evidence.Digest> computed,
       Runnable ended) {}
+
+  /** The replica on this node. The calls have the lock of the comparison, and must not block. */
+  public interface Listener {
+    /** Takes a difference, which counts after a delay. Rule H8. */
+    void differ(Evidence found, long delayNanos);
+
+    /**
+     * Called after {@link #differ}, and also for equal digests.
+     *
+     * @param generation that of the machines of this node
+     * @param boot the boot count of the other node
+     */
+    void compared(long instance, long generation, int node, int boot);
+  }
 
   /** Captures the states of the machines of a group. */
   public interface Capture {
@@ -92,6 +113,13 @@ public final class StateComparison {
   private final Clock clock;
   private final long pauseNanos;
   private final NodeObserver observer;
+  private final IntPredicate answersRequests;
+
+  /** Guarded by this object. */
+  private int openCaptures;
+
+  /** See {@link #afterNextConnection}. Guarded by this object. */
+  private Map<Integer, Runnable> unconnected = new TreeMap<>();
 
   /** The digests by group id. Guarded by this object. */
   private final Map<Integer, GroupDigests> groups = new HashMap<>();
@@ -107,6 +135,7 @@ public final class StateComparison {
    *
    * @param reporting the loop that reports differences
    * @param pauseNanos the time between finding a difference and reporting it
+   * @param answersRequests see {@link #answersRequests}
    */
   public StateComparison(
       int node,
@@ -116,7 +145,9 @@ public final class StateComparison {
       Clock clock,
       long pauseNanos,
       NodeObserver observer,
-      Labels labels) {
+      Labels labels,
+      IntPredicate answersRequests) {
+    this.answersRequests = answersRequests;
     this.node = node;
     this.labels = labels;
     this.network = network;
@@ -137,8 +168,128 @@ public final class StateComparison {
   }
 
   private synchronized GroupDigests of(int group) {
-    return groups.computeIfAbsent(group, _ -> new GroupDigests(computing.newRounds()));
+    return groups.computeIfAbsent(
+        group, _ -> new GroupDigests(node, computing.newRounds(), pauseNanos));
   }
+
+  /* Requests. Rule H23. */
+
+  /** Returns whether a node is connected, and runs a version that answers requests. */
+  public boolean answersRequests(int peer) {
+    return answersRequests.test(peer);
+  }
+
+  /** Returns the time at which a group that is not compared looks at its state again. */
+  public long nextTurn() {
+    return computing.nextTurn();
+  }
+
+  /**
+   * Returns whether the budget allows a request of this node.
+   *
+   * @param instance the last chosen one, whose digests may exist already
+   * @param isDemanded whether a stop or a move waits
+   * @param wasCheap the last result of {@link #isCheap}
+   */
+  public synchronized boolean mayAsk(
+      int group, long instance, boolean isDemanded, boolean wasCheap) {
+    GroupDigests known = of(group);
+    return !known.isComputing()
+        && (known.own(instance) != null
+            || ((openCaptures < MAX_OPEN_CAPTURES || isCheap(group, wasCheap))
+                && computing.now(isDemanded ? known.rounds::mayAnswer : known.rounds::mayAsk)));
+  }
+
+  /** See {@link DigestSchedule.Rounds#isCheap}. */
+  public synchronized boolean isCheap(int group, boolean otherwise) {
+    GroupDigests known = groups.get(group);
+    return known == null || known.isComputing()
+        ? otherwise
+        : computing.now(_ -> known.rounds.isCheap(otherwise));
+  }
+
+  /** See {@link DigestSchedule.Rounds#pauseNanos}. */
+  public synchronized long pauseNanos(int group) {
+    return computing.now(of(group).rounds::pauseNanos);
+  }
+
+  /** Returns an instance, or that of the last digests if the budget allows no further ones now. */
+  public synchronized long affordable(int group, long instance) {
+    GroupDigests known = groups.get(group);
+    return known == null || known.captured() == 0 || computing.now(known.rounds::mayAnswer)
+        ? instance
+        : Math.min(instance, known.captured());
+  }
+
+  /** Asks other nodes for their digests after an instance. */
+  public void ask(int group, long instance, boolean isUrgent, Set<Integer> hosts) {
+    send(group, StateDigests.newBuilder().setWanted(instance).setIsUrgent(isUrgent).build(), hosts);
+  }
+
+  /** Notes a request of any node, and returns the lowest instance that is asked for. */
+  public synchronized long want(int group, long instance, boolean isUrgent) {
+    return of(group).want(instance, isUrgent);
+  }
+
+  public synchronized boolean isWanted(int group, long instance) {
+    return of(group).isWanted(instance);
+  }
+
+  /** Ends the requests up to an instance, and returns the lowest one that is still asked for. */
+  public synchronized long reached(int group, long instance) {
+    return of(group).reached(instance);
+  }
+
+  /**
+   * Returns whether the state is captured for a request whose instance was just {@link #reached}.
+   * If the same machines have computed these digests before, they are sent again instead.
+   */
+  public boolean takesRequest(int group, long instance, Source source) {
+    NodeDigests own;
+    synchronized (this) {
+      GroupDigests known = of(group);
+      own = known.own(instance);
+      if (own == null || own.generation() != source.generation || own.round() != source.round) {
+        return !known.isComputing() && (known.isUrgent() || computing.now(known.rounds::mayAnswer));
+      }
+    }
+    send(group, own.write(), source.hosts);
+    return false;
+  }
+
+  /**
+   * Frees the memory of a group that needs no further comparison up to an instance.
+   *
+   * @return false if its digests are still being computed
+   */
+  public synchronized boolean rest(int group, long instance) {
+    GroupDigests known = groups.get(group);
+    if (known != null && known.isComputing()) {
+      return false;
+    }
+    boolean isCheap = isCheap(group, true);
+    if (known != null && known.rest(instance, !isCheap) && isCheap && !known.hasFailed) {
+      groups.remove(group);
+    }
+    return true;
+  }
+
+  /** Runs a task when any node has connected, for a group that lacks the digests of a member. */
+  public synchronized void afterNextConnection(int group, Runnable task) {
+    unconnected.put(group, task);
+  }
+
+  /** Called when a node has connected. */
+  public void connected() {
+    Collection<Runnable> tasks;
+    synchronized (this) {
+      tasks = unconnected.values();
+      unconnected = new TreeMap<>();
+    }
+    tasks.forEach(Runnable::run);
+  }
+
+  /* Digests. */
 
   /**
    * Captures states, computes their digests in the background, closes the states, and sends the
@@ -146,16 +297,18 @@ public final class StateComparison {
    *
    * @param capture returns the captured states by machine id; is called at once
    */
-  public void compare(int group, long instance, Capture capture, Source source) throws IOException {
+  public void compare(int group, long instance, Capture capture, Source source) {
     long begun = clock.nanos();
-    SortedMap<Integer, StateDigest> states = capture.states();
-    if (states.isEmpty()) {
+    GroupDigests known = of(group);
+    computing.begin(known.rounds);
+    SortedMap<Integer, StateDigest> states = statesOf(group, instance, known, capture);
+    if (states.isEmpty() && !source.isAnswer) {
       source.ended.run();
       return;
     }
-    GroupDigests known = of(group);
     synchronized (this) {
-      known.beginComputing(source.listener);
+      known.beginComputing(instance, source.listener);
+      openCaptures++;
     }
     computing.worked(known.rounds, clock.nanos() - begun);
     computing.execute(
@@ -164,9 +317,9 @@ public final class StateComparison {
         pause -> {
           try {
             SortedMap<Integer, ByteString> digests = new TreeMap<>();
-            boolean isComplete = compute(group, instance, states, pause, digests);
-            if (!digests.isEmpty()) {
-              publish(group, instance, digests, source);
+            boolean isComplete = compute(group, instance, known, states, pause, digests);
+            if (!digests.isEmpty() || (isComplete && source.isAnswer)) {
+              publish(group, instance, known, digests, source);
             }
             if (isComplete) {
               source.ended.run();
@@ -174,15 +327,72 @@ public final class StateComparison {
           } finally {
             synchronized (this) {
               known.endComputing();
+              openCaptures--;
             }
           }
         });
+  }
+
+  private SortedMap<Integer, StateDigest> statesOf(
+      int group, long instance, GroupDigests known, Capture capture) {
+    try {
+      return timed(capture);
+    } catch (IOException | RuntimeException | Error fault) {
+      MemoryAlarm.check(fault);
+      failed(group, instance, known, "the state could not be captured", fault);
+      return new TreeMap<>();
+    }
+  }
+
+  private SortedMap<Integer, StateDigest> timed(Capture capture) throws IOException {
+    long begun = clock.nanos();
+    try {
+      return capture.states();
+    } finally {
+      computing.captured(clock.nanos() - begun);
+    }
+  }
+
+  /** See {@link DigestSchedule#mayCapture}. */
+  public boolean mayCapture() {
+    return computing.mayCapture();
+  }
+
+  /** Returns whether any machine of a group offers a digest. It computes none. */
+  public boolean hasStates(int group, Capture capture) {
+    try {
+      Collection<StateDigest> states = timed(capture).values();
+      states.forEach(StateDigest::close);
+      return !states.isEmpty();
+    } catch (IOException | RuntimeException | Error fault) {
+      MemoryAlarm.check(fault);
+      log.debug("Group {}: the state was not captured.", labels.ofGroup(group), printable(fault));
+      return true; // The capture for the comparison warns of the failure.
+    }
+  }
+
+  /** Warns only of the first one in a series of failures, because comparisons are frequent. */
+  private void failed(
+      int group, long instance, GroupDigests known, String problem, Throwable fault) {
+    boolean isRepeated;
+    synchronized (this) {
+      isRepeated = known.hasFailed;
+      known.hasFailed = true;
+    }
+    log.atLevel(isRepeated ? Level.DEBUG : Level.WARN)
+        .log(
+            "Group {}: {} at instance {}. This node compares no such state until that succeeds.",
+            labels.ofGroup(group),
+            problem,
+            instance,
+            printable(fault));
   }
 
   /** Adds the digests that can be computed to a map. Returns false if one was cancelled. */
   private boolean compute(
       int group,
       long instance,
+      GroupDigests known,
       SortedMap<Integer, StateDigest> states,
       Runnable pause,
       Map<Integer, ByteString> digests) {
@@ -202,17 +412,15 @@ public final class StateComparison {
           cancelled.add(machine);
           return;
         }
-        log.warn(
-            "Group {}: the digest of machine {} at instance {} could not be computed. This node"
-                + " does not compare the state of the machine at this instance.",
-            labels.ofGroup(group),
-            machine,
-            instance,
-            printable(fault));
+        String problem = "the digest of machine " + machine + " could not be computed";
+        failed(group, instance, known, problem, fault);
       } finally {
         var _ = Thread.interrupted(); // Set by a machine; it would disturb later tasks.
       }
     });
+    synchronized (this) {
+      known.hasFailed &= digests.isEmpty() || digests.size() < states.size();
+    }
     return cancelled.isEmpty();
   }
 
@@ -221,7 +429,11 @@ public final class StateComparison {
   }
 
   private void publish(
-      int group, long instance, SortedMap<Integer, ByteString> digests, Source source) {
+      int group,
+      long instance,
+      GroupDigests known,
+      SortedMap<Integer, ByteString> digests,
+      Source source) {
     Set<String> code = new TreeSet<>();
     source.machines.forEach(machine -> code.add(ApplicationVersion.of(machine)));
     NodeDigests own =
@@ -237,21 +449,29 @@ public final class StateComparison {
     for (int machine : digests.keySet()) {
       source.computed.accept(machine, own.of(machine).orElseThrow());
     }
-    Envelope message = Envelope.newBuilder().setGroup(group).setStateDigests(own.write()).build();
-    for (int host : source.hosts) {
+    send(group, own.write(), source.hosts);
+    synchronized (this) {
+      if (groups.get(group) == known) { // Otherwise these machines are gone.
+        add(group, own, source.members);
+      }
+    }
+  }
+
+  private void send(int group, StateDigests digests, Set<Integer> hosts) {
+    Envelope message = Envelope.newBuilder().setGroup(group).setStateDigests(digests).build();
+    for (int host : hosts) {
       if (host != node) {
         network.send(host, Network.Lane.PROMPT, message);
       }
     }
-    add(group, own, source.members);
   }
 
   /**
    * Receives the digests of another node.
    *
-   * @param members the present members of the group
+   * @param members the ids of the present full members of the group
    */
-  public void received(int group, int from, StateDigests message, Set<Member> members) {
+  public void received(int group, int from, StateDigests message, Set<Integer> members) {
     if (message.getInstance() < 1 || message.getSerializedSize() > MAX_MESSAGE_BYTES) {
       observer.refused("node " + from, "malformed digests of the state of group " + group);
       return;
@@ -259,11 +479,9 @@ public final class StateComparison {
     add(group, NodeDigests.read(from, message), members);
   }
 
-  private synchronized void add(int group, NodeDigests added, Set<Member> members) {
-    Set<Integer> ids = new TreeSet<>();
-    members.forEach(member -> ids.add(member.nodeId()));
+  private synchronized void add(int group, NodeDigests added, Set<Integer> members) {
     GroupDigests known = of(group);
-    if (known.add(added, ids)) {
+    if (known.add(added, members)) {
       if (differing.isEmpty()) {
         reporting.at(clock.nanos() + pauseNanos, this::report);
       }
@@ -285,6 +503,7 @@ public final class StateComparison {
   public synchronized void forget(int group) {
     groups.remove(group);
     differing.remove(group);
+    unconnected.remove(group);
   }
 
   /** Reports all differences that were found since the last report. */

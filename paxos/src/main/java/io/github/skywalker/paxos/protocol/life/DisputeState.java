@@ -46,8 +46,10 @@ public record DisputeState(
     return evidence != null;
   }
 
-  boolean isOutvoted() {
-    return standing == Standing.OUTVOTED;
+  /** Returns whether the machines run, and no majority has their digest. Rule H8. */
+  public boolean isOutvoted() {
+    return standing == Standing.OUTVOTED
+        || (standing == Standing.IN_USE && evidence != null && evidence.isUndecided());
   }
 
   public boolean isOverruled() {
@@ -70,12 +72,23 @@ public record DisputeState(
 
   /** Adds a comparison of this node, without the digests of states that are being replaced. */
   DisputeState compared(Evidence found, int self, Skips skips) {
+    boolean isLater =
+        found.instance() > decision.instance() || decision.namesDigestOf(found.instance());
     Evidence current =
-        found.only(
-            each -> each.round() >= decision.round() || decision.keepers().contains(each.node()));
-    boolean counts =
-        current.instance() > decision.instance() || decision.namesDigestOf(current.instance());
-    return counts && current.differs() ? with(current, self, skips) : this;
+        found.only(each ->
+            each.round() >= decision.round()
+                || (isLater && decision.keepers().contains(each.node())));
+    // An idle group stays at the instance of the decision.
+    boolean counts = isLater || found.instance() == decision.instance();
+    return counts && current.differs() && isNews(current) ? with(current, self, skips) : this;
+  }
+
+  /** A comparison without some members may only show again that a minority differs. */
+  private boolean isNews(Evidence found) {
+    Evidence known = evidence;
+    return known == null
+        || found.hasMajority()
+        || found.only(each -> !known.outvotes(each.node())).differs();
   }
 
   /** Adds the digest that the log has yielded. It must be the named one. Rule H11. */
@@ -247,6 +260,7 @@ public record DisputeState(
     }
     List<Integer> minority = evidence.nodes().stream().filter(evidence::outvotes).toList();
     return "the states of the replicas differ"
+        + (evidence.isUndecided() ? ", and none has a majority, so the group serves nothing" : "")
         + (minority.isEmpty()
             ? ""
             : ", and those on the nodes " + labels.ofNodes(minority) + " serve nothing")

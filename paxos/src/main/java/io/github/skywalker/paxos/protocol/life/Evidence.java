@@ -8,18 +8,18 @@ import java.util.stream.Stream;
 /**
  * The digests of one machine on several replicas, after the same instance. Rule H8.
  *
- * @param members the members of the group at the time of the comparison
+ * @param members the full members of the group at the time of the comparison
  * @param digests ordered by node id; empty if they are unknown
  */
 public record Evidence(long instance, int machine, List<Integer> members, List<Digest> digests) {
   /** The evidence of a dispute whose digests were not stored, or cannot be read. */
   public static final Evidence UNKNOWN = new Evidence(0, 0, List.of(), List.of());
 
-  /** Replicas keep the greatest evidence, so that they come to agree on the minority. */
+  /** Replicas keep the newest evidence, so that they come to agree on the minority. */
   static final Comparator<Evidence> WEIGHT =
-      Comparator.comparing(Evidence::hasMajority)
-          .thenComparingLong(Evidence::instance)
-          .thenComparingInt(each -> each.digests.size());
+      Comparator.comparingLong(Evidence::instance)
+          .thenComparingInt(each -> each.digests.size())
+          .thenComparingLong(each -> each.digests.stream().mapToLong(Digest::generation).sum());
 
   /**
    * The digest of one replica.
@@ -35,6 +35,11 @@ public record Evidence(long instance, int machine, List<Integer> members, List<D
   /** Returns whether a majority of the members has one digest, and a node has another. */
   public boolean outvotes(int node) {
     return contains(node) && hasMajority() && !isMajority(equalTo(node));
+  }
+
+  /** Returns whether the digests differ, and none has a majority. No replica serves then. */
+  boolean isUndecided() {
+    return differs() && !hasMajority();
   }
 
   boolean hasMajority() {

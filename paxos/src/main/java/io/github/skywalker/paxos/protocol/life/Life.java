@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * OPENING --> SERVING
  * SERVING &lt;--&gt; PAUSED        the core ceases to vote, or votes again
  * SERVING &lt;--&gt; WAITING       a machine throws, or new machines have executed the command
- * SERVING &lt;--&gt; DISPUTED      a majority has another digest, or an operator names this state
+ * SERVING &lt;--&gt; DISPUTED      no majority has this digest, or an operator names this state
  * any state --> REBUILDING   damage, a skip, no room, or an operator names another state
  * REBUILDING --> SERVING     the machines have loaded an intact state
  * any state --> ENDED        the core halts
@@ -521,7 +521,10 @@ public final class Life {
       if (isDecided && next.isOverruled()) {
         overrule();
         proceed();
-      } else if (next.isOpen() && (!before.isOpen() || next.standing() != before.standing())) {
+      } else if (next.isOpen()
+          && (!before.isOpen()
+              || next.standing() != before.standing()
+              || next.isOutvoted() != before.isOutvoted())) {
         out.add(new LifeEffect.Warn(Objects.requireNonNull(next.describe(setup.labels()))));
         stepBegan();
       } else if (isDecided && !next.isOpen() && hasRunningState()) {

@@ -66,7 +66,7 @@ public record LifeView(
     return dispute.isOpen() || dispute.isOverruled() || !dispute.waiters().isEmpty();
   }
 
-  /** Returns whether the machines run, and serve nothing because a majority has another digest. */
+  /** Returns whether the machines run, and serve nothing because no majority has their digest. */
   public boolean isOutvoted() {
     return state == State.DISPUTED;
   }

@@ -17,7 +17,7 @@ public record Survey(SortedMap<Integer, Answer> answers) {
   /** The state of the machines of a replica. */
   public enum Machines {
     RUNNING,
-    /** They run and serve nothing, because a majority has another digest. */
+    /** They run and serve nothing, because no majority has their digest. */
     OUTVOTED,
     /** One has thrown an exception. */
     FAILED,

@@ -15,6 +15,7 @@ import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.Network.Lane;
+import io.github.skywalker.paxos.protocol.life.Evidence;
 import io.github.skywalker.paxos.runtime.BackgroundWork;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.storage.StepLoop;
@@ -33,8 +34,7 @@ import org.slf4j.LoggerFactory;
 /** The log lines and messages of a comparison. One loop carries out all its tasks. */
 final class DifferenceReportTest {
 
-  private static final Set<Member> MEMBERS =
-      Set.of(new Member(1, "a", 1), new Member(2, "b", 1), new Member(3, "c", 1));
+  private static final Set<Integer> MEMBERS = Set.of(1, 2, 3);
 
   private final Logger logger = (Logger) LoggerFactory.getLogger(StateComparison.class);
   private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
@@ -70,7 +70,8 @@ final class DifferenceReportTest {
           loop,
           1_000,
           NodeObserver.NONE,
-          Labels.NONE);
+          Labels.NONE,
+          peer -> true);
 
   @BeforeEach
   void captureLog() {
@@ -118,10 +119,17 @@ final class DifferenceReportTest {
             0,
             MEMBERS,
             Set.of(1, 2, 3),
-            found -> {
-              if (found.outvotes(1)) {
-                outvoted.add(group);
+            false,
+            new StateComparison.Listener() {
+              @Override
+              public void differ(Evidence found, long delayNanos) {
+                if (found.outvotes(1)) {
+                  outvoted.add(group);
+                }
               }
+
+              @Override
+              public void compared(long instance, long generation, int node, int boot) {}
             },
             (machine, digest) -> {},
             () -> {});

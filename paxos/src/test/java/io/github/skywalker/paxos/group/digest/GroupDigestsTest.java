@@ -18,7 +18,7 @@ final class GroupDigestsTest {
 
   private static final Set<Integer> MEMBERS = Set.of(1, 2, 3);
 
-  private final GroupDigests digests = new GroupDigests(new DigestSchedule(0).new Rounds());
+  private final GroupDigests digests = new GroupDigests(1, new DigestSchedule(0).new Rounds(), 0);
 
   private static NodeDigests of(int node, long instance, String state, String version) {
     TreeMap<Integer, ByteString> machines = new TreeMap<>();

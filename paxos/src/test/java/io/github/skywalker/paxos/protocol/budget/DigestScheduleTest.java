@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +49,75 @@ class DigestScheduleTest {
         replica.reach(round);
       }
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 0.1", "1, 7", "50, 1", "1000, 0.001"})
+  void requestsForDigestsKeepTheLimitOfTheNodeAndReachEachGroup(int groups, double seconds) {
+    DigestSchedule node = new DigestSchedule(0);
+    List<Replica> replicas = new ArrayList<>();
+    for (int i = 0; i < groups; i++) {
+      replicas.add(new Replica(node, seconds, 1));
+    }
+    long end = (long) (groups * seconds * 1_000) * SECOND;
+
+    TreeMap<Long, Replica> turns = new TreeMap<>();
+    replicas.forEach(replica -> turns.put(node.nextTurn(0), replica));
+
+    while (turns.firstKey() < end) {
+      long now = turns.firstKey();
+      Replica replica = turns.remove(now);
+      turns.put(node.nextTurn(now), replica);
+      if (replica.rounds.mayAsk(now)) {
+        replica.rounds.begin(now);
+        replica.rounds.worked(replica.costNanos, now);
+        replica.workedNanos += replica.costNanos;
+      }
+    }
+
+    long worked = replicas.stream().mapToLong(each -> each.workedNanos).sum();
+    assertTrue(worked <= 3 * SECOND + end / 18, () -> worked + " of " + end);
+    replicas.forEach(each -> assertTrue(each.workedNanos >= 10 * each.costNanos));
+  }
+
+  @Test
+  void theDebtOfLongDigestsHoldsNoShortOneUp() {
+    DigestSchedule node = new DigestSchedule(0);
+    DigestSchedule.Rounds tables = node.new Rounds();
+    tables.begin(0);
+    tables.worked(SECOND / 10_000, 0);
+    for (int i = 0; i < 1_000; i++) {
+      node.new Rounds().worked(SECOND, 0);
+    }
+
+    assertTrue(tables.mayAsk(node.nextTurn(0)));
+  }
+
+  /** As after a start, when each capture opens a database. */
+  @Test
+  void slowCapturesTakeAQuarterOfTheTime() {
+    DigestSchedule node = new DigestSchedule(0);
+    long captured = 0;
+
+    for (long now = 0; now < 100 * SECOND; now += SECOND / 1_000) {
+      if (node.mayCapture(now)) {
+        node.captured(SECOND / 50, now);
+        captured += SECOND / 50;
+      }
+    }
+
+    assertEquals(25.0, (double) captured / SECOND, 0.5);
+  }
+
+  @Test
+  void theTurnsOfManyGroupsAreAMillisecondApart() {
+    DigestSchedule node = new DigestSchedule(0);
+
+    assertEquals(2 * SECOND, node.nextTurn(0));
+    for (int i = 1; i <= 10_000; i++) {
+      assertEquals(2 * SECOND + i * 1_000_000L, node.nextTurn(0));
+    }
+    assertEquals(62 * SECOND, node.nextTurn(60 * SECOND));
   }
 
   @Test

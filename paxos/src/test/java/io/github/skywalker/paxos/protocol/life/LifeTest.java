@@ -313,11 +313,14 @@ final class LifeTest {
   }
 
   @Test
-  void onlyAMajorityStopsAReplicaAndOnlyADecisionEndsTheDispute() {
+  void onlyAMajorityServesAndOnlyADecisionEndsTheDispute() {
     start(Origin.TYPE);
-    expect(compared(8, "ab"), State.SERVING, "StoreDispute Warn AskReplicas");
+    expect(compared(5, "ab"), State.DISPUTED, "StoreDispute Warn AskReplicas");
     assertFalse(life.view().offersState() || life.view().acceptsStateOf(2, false, false));
-    expect(NO_ROOM, State.SERVING, "");
+    expect(NO_ROOM, State.DISPUTED, "");
+    expect(compared(5, "aba"), State.SERVING, "StoreDispute Warn AskReplicas");
+    expect(compared(6, "ab"), State.SERVING, ""); // Only the known minority differs.
+    expect(compared(7, "abc"), State.DISPUTED, "StoreDispute Warn AskReplicas");
     expect(compared(8, "abb"), State.DISPUTED, "StoreDispute Warn AskReplicas");
     expect(compared(9, "bbb"), State.DISPUTED, "");
     expect(named(1, 1), State.SERVING, "StoreDispute Preserve");

@@ -54,6 +54,9 @@ final class BugsRun {
 
   private static final int KINDS = Bug.values().length + 2;
 
+  /** The time in which the replicas of an idle group find different states. */
+  private static final long COMPARISON_NANOS = 10_000_000_000L;
+
   private final Script script;
   private final ManagedScript cluster;
   private final SplittableRandom random;
@@ -219,9 +222,28 @@ final class BugsRun {
       members.forEach(this::checkpoint);
       victims.forEach(this::restart);
     }
+    if (Math.floorDiv(script.swarm.seed.number(), KINDS) % 2 != 0) {
+      awaitComparison();
+    }
     for (int left = random.nextInt(4) == 0 ? 1 : 20; left > 0 && !states.hasSign(); left--) {
       work(1);
     }
+  }
+
+  /** The group falls idle after the bad command, so it reaches no further round. Rules H8, H23. */
+  private void awaitComparison() {
+    work(1);
+    script.pass(script.swarm.leaseNanos);
+    cluster.await(
+        (int) Math.ceilDiv(COMPARISON_NANOS, script.swarm.leaseNanos),
+        "only equal states that serve",
+        () ->
+            members(report -> report.state() == State.SERVING).stream()
+                    .map(host -> states.runsRight(host, new BitSet()))
+                    .distinct()
+                    .count()
+                < 2);
+    script.fabric.figures().count("idle groups after a bug");
   }
 
   private void hang(Host host) {

@@ -295,12 +295,8 @@ final class RebuildsRun {
     table.checkpoint(absent);
     script.crash(absent);
     table.noteCrash(absent);
-    cluster.await(
-        "a dispute",
-        () -> {
-          write(present, 1);
-          return table.report(right).dispute().isPresent();
-        });
+    // No further write is needed, and neither state has a majority. Rules H8, H23.
+    awaitState(List.of(right, present), State.DISPUTED);
     decide(right);
     awaitRepair(present, RepairCause.DIFFERENT_STATE, right);
     absent.start();
