@@ -36,6 +36,8 @@ final class DatabaseFiles {
   /** Whether the present directory has the mark of {@link #owner}. */
   private volatile boolean hasOwnerMark;
 
+  private volatile boolean wasMarked;
+
   DatabaseFiles(Path directory, Budget budget) {
     this.directory = directory;
     this.budget = budget;
@@ -122,6 +124,7 @@ final class DatabaseFiles {
   RocksFiles open() throws IOException {
     prepare();
     if (Files.exists(sibling(".rebuild"))) {
+      wasMarked = true;
       return rebuild("a damaged record was found in it");
     }
     try {
@@ -192,6 +195,11 @@ final class DatabaseFiles {
     if (Files.exists(directory)) {
       delete(Files.move(directory, directory.resolveSibling(directory.getFileName() + ".damaged")));
     }
+  }
+
+  /** Returns whether a start has found the mark for a rebuild. */
+  boolean wasMarked() {
+    return wasMarked;
   }
 
   /** Marks the database for a rebuild at the next start. */

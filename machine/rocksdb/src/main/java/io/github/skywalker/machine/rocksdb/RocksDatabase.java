@@ -101,6 +101,11 @@ public final class RocksDatabase implements AutoCloseable {
     return handle;
   }
 
+  /** Returns whether this start has replaced a damaged database. Thread: any. */
+  boolean followsDamage() {
+    return files.wasMarked();
+  }
+
   /** Thread: any. */
   RowChecks rowChecks() {
     return files.budget.rowChecks;

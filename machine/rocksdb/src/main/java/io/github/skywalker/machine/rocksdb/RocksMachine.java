@@ -528,6 +528,9 @@ public abstract class RocksMachine<C, Q, R>
             commits.lock.lock();
             try {
               load(directory);
+              if (checksRows && database.followsDamage()) { // The checkpoint may share it.
+                database.rowChecks().requireIntact(RocksMachine.this, database);
+              }
               commits.onRestored(database, instance); // Later instances may have had no command.
               database.startFlush();
             } catch (UncheckedIOException failure) {

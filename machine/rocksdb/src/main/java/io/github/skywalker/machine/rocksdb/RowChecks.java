@@ -89,10 +89,8 @@ final class RowChecks {
     try (RocksSnapshot snapshot = machine.snapshotBetweenInstances()) {
       if (snapshot == null) {
         changed.add(machine);
-      } else if (!machine.areIntact(new Rows(snapshot))) {
-        UncheckedIOException failure =
-            snapshot.database.fail(new DamageException("its rows do not have their stored digest"));
-        log.error("{}", RocksFailure.messageOf(failure));
+      } else if (!machine.areIntact(new Rows(snapshot, true))) {
+        log.error("{}", RocksFailure.messageOf(damage(snapshot.database)));
       }
     } catch (CancellationException postponed) {
       changed.add(machine);
@@ -104,23 +102,40 @@ final class RowChecks {
     }
   }
 
-  /** Reads a snapshot, and pauses between its pages. */
+  /** Checks the rows of a machine on the calling thread, without pauses. */
+  void requireIntact(RocksMachine<?, ?, ?> machine, RocksDatabase database) {
+    try (RocksSnapshot snapshot = database.snapshot()) {
+      if (!machine.areIntact(new Rows(snapshot, false))) {
+        throw damage(database);
+      }
+    }
+  }
+
+  private static UncheckedIOException damage(RocksDatabase database) {
+    return database.fail(new DamageException("its rows do not have their stored digest"));
+  }
+
+  /** Reads a snapshot. In the background, it pauses between its pages. */
   private final class Rows extends AbstractIterator<Row> {
     private final RocksSnapshot snapshot;
+    private final boolean isInBackground;
     private Iterator<Row> page = Collections.emptyIterator();
     private byte[] nextKey = Transaction.FIRST;
     private long pageBegan = System.nanoTime();
 
-    Rows(RocksSnapshot snapshot) {
+    Rows(RocksSnapshot snapshot, boolean isInBackground) {
+      this.isInBackground = isInBackground;
       this.snapshot = snapshot;
     }
 
     @Override
     protected @Nullable Row computeNext() {
       if (!page.hasNext()) {
-        pause(pageBegan, PAUSE_AFTER_PAGE);
-        if (!mayRead()) {
-          throw new CancellationException();
+        if (isInBackground) {
+          pause(pageBegan, PAUSE_AFTER_PAGE);
+          if (!mayRead()) {
+            throw new CancellationException();
+          }
         }
         pageBegan = System.nanoTime();
         List<Row> rows = snapshot.page(nextKey, Transaction.END, PAGE_ROWS);
