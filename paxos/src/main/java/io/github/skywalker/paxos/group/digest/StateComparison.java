@@ -203,7 +203,7 @@ public final class StateComparison {
   /** See {@link DigestSchedule.Rounds#isCheap}. */
   public synchronized boolean isCheap(int group, boolean otherwise) {
     GroupDigests known = groups.get(group);
-    return known == null || known.isComputing()
+    return (known == null || known.isComputing())
         ? otherwise
         : computing.now(_ -> known.rounds.isCheap(otherwise));
   }

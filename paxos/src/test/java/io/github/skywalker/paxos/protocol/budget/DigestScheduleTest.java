@@ -59,7 +59,7 @@ class DigestScheduleTest {
     for (int i = 0; i < groups; i++) {
       replicas.add(new Replica(node, seconds, 1));
     }
-    long end = (long) (groups * seconds * 1_000) * SECOND;
+    long end = (long) (groups * seconds * 1_000 * SECOND);
 
     TreeMap<Long, Replica> turns = new TreeMap<>();
     replicas.forEach(replica -> turns.put(node.nextTurn(0), replica));
