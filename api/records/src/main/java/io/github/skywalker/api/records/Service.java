@@ -115,10 +115,10 @@ public final class Service {
   private Service extendedBy(StoredTable added) {
     String name = added.name();
     Table table =
-        new Table(
-            added,
-            RecordCodec.ofType(added.key()),
-            added.row().map(row -> RecordCodec.ofType(row).usable()));
+        new Table(added, RecordCodec.ofType(added.key()), added.row().map(RecordCodec::ofType));
+    if (added.until() == 0) { // A release can convert the rows that 0.8.0 has accepted.
+      table.row.ifPresent(RecordCodec::usable);
+    }
     Map<String, Table> all = new TreeMap<>(tables);
     Table before = all.put(name, table);
     if (before != null && !before.declared.equals(added)) {

@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.records.Removed;
+import io.github.skywalker.api.records.TypeOf;
 import io.github.skywalker.api.records.Widened;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -162,6 +164,14 @@ final class TableHistoryTest {
           replicas.conversion().orElseThrow());
       assertEquals(5, replicas.finishConversion()); // The steps have 1, 2, 256, 256 and 84 rows.
     }
+  }
+
+  @Test
+  void rowsOfATypeThatCannotWorkCanBeConverted() {
+    TableHistory<Long, Set<byte[]>> sets = TableHistory.ofTable("t", Long.class, new TypeOf<>() {});
+    assertFails(IllegalArgumentException.class, "never finds", () -> new One<>(sets));
+    TypeOf<List<byte[]>> list = new TypeOf<>() {};
+    assertEquals(1, new One<>(sets.rows(1, list, List::copyOf, Set::copyOf)).version());
   }
 
   private static final class Alarms extends Replicas.Machine {
