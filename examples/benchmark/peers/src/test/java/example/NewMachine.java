@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.QueryMachine;
+import io.github.skywalker.api.StateDigest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.TreeMap;
 
 class NewMachine implements QueryMachine, Checkpoint {
   private final Pairs pairs = new Pairs();
@@ -25,6 +27,12 @@ class NewMachine implements QueryMachine, Checkpoint {
   @Override
   public Optional<Checkpoint> checkpoint() {
     return Optional.of(this);
+  }
+
+  @Override
+  public Optional<StateDigest> stateDigest() {
+    Pairs captured = pairs.copy();
+    return Optional.of(() -> new TreeMap<>(captured.values).toString().getBytes(UTF_8));
   }
 
   @Override

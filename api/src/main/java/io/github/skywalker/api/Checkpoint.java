@@ -37,15 +37,16 @@ public interface Checkpoint {
   void restore(long instance, Path directory) throws IOException;
 
   /**
-   * Whether the node tries checkpoints before they replace the log. For a machine in memory, a
-   * trial is a real {@link #restore} between two commands: the replica writes the checkpoint, loads
-   * it, and compares the {@linkplain StateMachine#stateDigest digests} before and after that. It
-   * executes nothing meanwhile. A machine that stores its own state is tried in a {@linkplain
-   * MachineSupplier#createIn second one}.
+   * Whether each checkpoint must pass a trial: a new machine from the {@link MachineSupplier} loads
+   * it, and must then have the {@linkplain StateMachine#stateDigest digest} of the captured state.
+   * In memory, that machine replaces the running one between two commands, and the replica executes
+   * nothing meanwhile. A machine that stores its own state is tried in a {@linkplain
+   * MachineSupplier#createIn second one}. If a machine lacks the supplier or the digest, its group
+   * takes no checkpoints, keeps its log, and has a warning in the health.
    *
-   * <p>Return false only if your own tests load the checkpoints, and a load would disturb the
-   * service. An unreadable checkpoint can then replace the log. The result must not change.
-   * Default: true. Thread: any.
+   * <p>Return false to state that each checkpoint is readable and complete, because your own tests
+   * show that. A faulty checkpoint then replaces the log. The result must not change. Default:
+   * true. Thread: any.
    */
   default boolean needsTrial() {
     return true;

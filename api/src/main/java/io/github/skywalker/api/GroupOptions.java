@@ -664,9 +664,9 @@ public final class GroupOptions {
     }
 
     /**
-     * Adds a state machine to {@link GroupOptions#machines}. A {@linkplain Checkpoint#needsTrial
-     * trial} finds more mistakes with a {@link MachineSupplier}, so prefer that unless the program
-     * needs the object.
+     * Adds a state machine to {@link GroupOptions#machines}. The trial of its checkpoints needs a
+     * {@link MachineSupplier}, so an object takes them only if {@link Checkpoint#needsTrial} is
+     * false.
      */
     public Builder machine(StateMachine machine) {
       Checks.atLeast(

@@ -28,8 +28,8 @@ public interface MachineSupplier {
 
   /**
    * Returns an empty machine for a trial, in place of one that stores its own state. It must not
-   * touch the files of the running machine. Default: empty, so that the checkpoints of such a
-   * machine stay untried.
+   * touch the files of the running machine. Default: empty, so that such a machine takes
+   * checkpoints only if {@link Checkpoint#needsTrial} is false.
    *
    * @param directory an empty directory for all files of the machine, on the volume of the
    *     checkpoints. The node deletes it after it has closed the machine.

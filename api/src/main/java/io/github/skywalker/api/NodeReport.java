@@ -19,7 +19,7 @@ import java.util.List;
  * @param foundGroups the number of groups that match the search
  * @param shownGroups the selected part of them
  * @param warnings the texts of {@link Health#warnings}, at most {@link #MAX_PROBLEMS}
- * @param notes sentences about checks that the node cannot make, such as the trial of checkpoints
+ * @param notes sentences about checks that the node cannot make; only nodes of 0.8.0 have any
  */
 public record NodeReport(
     Member node,

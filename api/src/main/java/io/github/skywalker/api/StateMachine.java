@@ -316,7 +316,8 @@ public interface StateMachine {
    * kept, and only a majority with equal digests serves until an operator decides. So releases that
    * run side by side must compute the same digest.
    *
-   * <p>Default: empty, for a machine whose state is not compared.
+   * <p>Default: empty, for a machine whose state is not compared. It takes checkpoints only if
+   * {@link Checkpoint#needsTrial} is false.
    *
    * @throws IOException if the state cannot be captured; this node then compares nothing at this
    *     instance

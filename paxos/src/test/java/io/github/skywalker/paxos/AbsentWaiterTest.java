@@ -73,6 +73,11 @@ final class AbsentWaiterTest {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // Trials have their own tests.
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) throws IOException {
       count = in.readInt();
     }

@@ -145,6 +145,11 @@ final class AmplifyingMachine implements QueryMachine, StreamCheckpoint {
   }
 
   @Override
+  public boolean needsTrial() {
+    return false; // Trials have their own tests.
+  }
+
+  @Override
   public void restoreStream(DataInputStream in) throws IOException {
     replies = in.readInt();
   }

@@ -126,6 +126,11 @@ final class CheckpointTest {
             }
 
             @Override
+            public boolean needsTrial() {
+              return false; // Trials have their own tests.
+            }
+
+            @Override
             public void restore(long instance, Path from) {}
           });
     }

@@ -108,6 +108,11 @@ final class DiskSpaceTest {
             }
 
             @Override
+            public boolean needsTrial() {
+              return false; // Trials have their own tests.
+            }
+
+            @Override
             public void restore(long instance, Path from) throws IOException {
               executed.set(Long.parseLong(Files.readString(from.resolve("executed"))));
             }

@@ -62,6 +62,11 @@ class EchoMachine implements QueryMachine, StreamCheckpoint {
   }
 
   @Override
+  public boolean needsTrial() {
+    return false; // Trials have their own tests.
+  }
+
+  @Override
   public void restoreStream(DataInputStream in) throws IOException {
     count = in.readLong();
   }

@@ -93,6 +93,11 @@ class FeedRestartTest {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // Trials have their own tests.
+    }
+
+    @Override
     public void restore(long instance, Path place) throws IOException {
       calls.incrementAndGet();
       stored = new Stored(instance, Integer.parseInt(Files.readString(place.resolve("count"))));

@@ -84,6 +84,11 @@ final class FullDiskCrashTest {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // Trials have their own tests.
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) throws IOException {
       stored.bytes = in.readLong();
       pages.deleted(file);

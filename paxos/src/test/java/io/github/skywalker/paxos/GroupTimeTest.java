@@ -103,6 +103,11 @@ final class GroupTimeTest {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // Trials have their own tests.
+    }
+
+    @Override
     public synchronized void restoreStream(DataInputStream in) throws IOException {
       held.clear();
       for (int left = in.readInt(); left > 0; left--) {

@@ -60,6 +60,11 @@ final class LargeStateRestartTest {
     public void close() {}
 
     @Override
+    public boolean needsTrial() {
+      return false; // Trials have their own tests.
+    }
+
+    @Override
     public void restore(long instance, Path directory) {}
   }
 

@@ -97,6 +97,11 @@ final class LastStateTest {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // Trials have their own tests.
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) throws IOException {
       count = in.readInt();
     }

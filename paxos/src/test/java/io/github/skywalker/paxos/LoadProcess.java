@@ -76,6 +76,11 @@ final class LoadProcess {
             }
 
             @Override
+            public boolean needsTrial() {
+              return false; // Trials have their own tests.
+            }
+
+            @Override
             public void restore(long instance, Path from) throws IOException {
               bytes.set(Long.parseLong(Files.readString(from.resolve("bytes"))));
             }

@@ -98,6 +98,11 @@ final class LogBoundChurnTest {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // Trials have their own tests.
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) throws IOException {
       count = in.readLong();
     }

@@ -20,14 +20,13 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StreamCheckpoint;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Report;
 import io.github.skywalker.paxos.operations.Request;
-import io.github.skywalker.paxos.runtime.CheckpointTrials;
-import io.github.skywalker.paxos.runtime.Heap;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.DataInputStream;
@@ -43,7 +42,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -128,6 +126,12 @@ final class MachineSupplierTest {
     }
 
     @Override
+    public Optional<StateDigest> stateDigest() {
+      byte[] held = ByteBuffer.allocate(16).putLong(count).putLong(dueAt).array();
+      return Optional.of(() -> held);
+    }
+
+    @Override
     public boolean needsTrial() {
       return needsTrial;
     }
@@ -203,9 +207,8 @@ final class MachineSupplierTest {
       int before = created.size();
       cluster.start(2).ready().join();
       assertEquals(6, count(cluster.node(2), group));
-      List<Counter> replaced =
-          created.stream().skip(before).filter(each -> each.closes > 0).toList();
-      assertEquals(List.of(true), replaced.stream().map(each -> each.count > 0).toList());
+      assertEquals(
+          1, created.stream().skip(before).filter(it -> it.closes > 0 && it.count > 0).count());
 
       write(cluster.node(0), group, 1, 1);
       Wait.seconds(30).until(() -> count(cluster.node(2), group) == 1007);
@@ -247,31 +250,6 @@ final class MachineSupplierTest {
       assertEquals(1, count(node, group));
       assertEquals(List.of(), node.health().warnings());
     }
-  }
-
-  @Test
-  void furtherTrialsGetAHundredthOfTheTime() {
-    AtomicLong now = new AtomicLong();
-    CheckpointTrials trials = new CheckpointTrials(now::get, () -> new Heap(1, 0));
-    trials.passed("a", 1);
-    trials.worked(Duration.ofMillis(1100).toNanos());
-    now.set(Duration.ofSeconds(99).toNanos());
-    assertFalse(trials.isDue("a", 1, true));
-    assertTrue(trials.isDue("b", 1, true), "the first one of a type");
-    now.set(Duration.ofSeconds(101).toNanos());
-    assertTrue(trials.isDue("a", 1, true));
-    trials.worked(Duration.ofSeconds(1).toNanos());
-    trials.failed("a");
-    assertTrue(trials.isDue("a", 1, true), "after a failure");
-  }
-
-  @Test
-  void aTrialThatAProgramCanNoticeIsRepeatedOnlyWhenTheStateHasDoubled() {
-    CheckpointTrials trials = new CheckpointTrials(() -> 0, () -> new Heap(1, 0));
-    trials.passed("a", 10 << 20);
-    assertFalse(trials.isDue("a", 1, false));
-    assertFalse(trials.isDue("a", 20 << 20, true));
-    assertTrue(trials.isDue("a", 21 << 20, false));
   }
 
   private Node startStatic(UnaryOperator<GroupOptions.Builder> machines) throws IOException {

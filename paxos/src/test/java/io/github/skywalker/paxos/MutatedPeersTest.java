@@ -492,6 +492,11 @@ final class MutatedPeersTest {
             }
 
             @Override
+            public boolean needsTrial() {
+              return false; // Trials have their own tests.
+            }
+
+            @Override
             public void restore(long instance, Path from) throws IOException {
               try (Disk.DiskFile file = disk.open(from.resolve("executed"))) {
                 assertTrue(file.size() > 0);

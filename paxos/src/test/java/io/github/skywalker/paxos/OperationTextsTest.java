@@ -50,6 +50,11 @@ final class OperationTextsTest {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // Trials have their own tests.
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) {}
   }
 

@@ -71,6 +71,11 @@ final class ReleasedBackupWriter {
       };
     }
 
+    @SuppressWarnings("MissingOverride") // Earlier releases lack the method.
+    public boolean needsTrial() {
+      return false; // Trials have their own tests.
+    }
+
     @Override
     public void restoreStream(DataInputStream in) throws IOException {
       values.clear();

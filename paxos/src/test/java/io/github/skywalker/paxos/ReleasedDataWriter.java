@@ -133,6 +133,11 @@ final class ReleasedDataWriter {
       };
     }
 
+    @SuppressWarnings("MissingOverride") // Earlier releases lack the method.
+    public boolean needsTrial() {
+      return false; // Trials have their own tests.
+    }
+
     @Override
     public void restore(long instance, Path from) throws IOException {
       values.clear();

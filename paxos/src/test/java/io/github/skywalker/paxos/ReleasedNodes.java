@@ -77,6 +77,11 @@ public final class ReleasedNodes {
       return out -> out.write(all);
     }
 
+    @SuppressWarnings("MissingOverride") // Earlier releases lack the method.
+    public boolean needsTrial() {
+      return false; // Trials have their own tests.
+    }
+
     @Override
     public void restoreStream(DataInputStream in) throws IOException {
       values.clear();

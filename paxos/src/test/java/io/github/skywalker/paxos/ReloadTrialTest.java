@@ -54,15 +54,14 @@ final class ReloadTrialTest extends TriedCounters {
   }
 
   @Test
-  void anObjectLoadsOnlyItsFirstCheckpointAndExecutesNothingTwice() throws IOException {
+  void eachCheckpointIsLoadedAndNothingIsExecutedTwice() throws IOException {
     try (ManagedCluster cluster = new ManagedCluster(directory, 1)) {
-      Node node = start(cluster, 1, options -> options.machine(new Counter()));
+      Node node = start(cluster, 1, options -> options.machine(Counter::new));
       for (int round = 0; round < 3; round++) {
-        var taken = node.control().local().checkpoint(group);
         write(node);
-        taken.join();
+        node.control().local().checkpoint(group).join();
       }
-      assertEquals(List.of(1, 4, 4), List.of(loads.get(), executions.get(), (int) count(node)));
+      assertEquals(List.of(3, 4, 4), List.of(loads.get(), executions.get(), (int) count(node)));
       assertEquals(List.of(), node.health().warnings());
     }
   }

@@ -56,7 +56,7 @@ final class ReloadTrialThreadsTest extends TriedCounters {
       }
     }
     try (ManagedCluster cluster = new ManagedCluster(directory, 1)) {
-      Node node = start(cluster, 1, options -> options.machine(new SlowQueries()));
+      Node node = start(cluster, 1, options -> options.machine(SlowQueries::new));
       var answer = node.query(group, new byte[1], ReadConsistency.LINEARIZABLE);
       entered.join();
       var taken = node.control().local().checkpoint(group);

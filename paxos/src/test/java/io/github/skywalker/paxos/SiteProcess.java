@@ -58,6 +58,11 @@ final class SiteProcess {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // Trials have their own tests.
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) throws IOException {
       numbers = BitSet.valueOf(in.readAllBytes());
     }

@@ -74,6 +74,11 @@ final class TallyMachine implements QueryMachine, StreamCheckpoint {
   }
 
   @Override
+  public boolean needsTrial() {
+    return false; // Trials have their own tests.
+  }
+
+  @Override
   public void restoreStream(DataInputStream in) throws IOException {
     counts.clear();
     counts.putAll(rowsOf(bytes(in.readUTF())));

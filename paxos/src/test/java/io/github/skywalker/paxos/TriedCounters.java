@@ -8,6 +8,7 @@ import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StreamCheckpoint;
 import java.io.DataInputStream;
@@ -44,6 +45,12 @@ abstract class TriedCounters {
     public StreamWriter captureStream() {
       byte held = count;
       return out -> out.writeByte(held);
+    }
+
+    @Override
+    public Optional<StateDigest> stateDigest() {
+      byte[] held = {count};
+      return Optional.of(() -> held);
     }
 
     @Override

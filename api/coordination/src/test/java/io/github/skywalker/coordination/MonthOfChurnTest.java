@@ -140,6 +140,11 @@ class MonthOfChurnTest {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // Trials have their own tests.
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) throws IOException {
       length = in.readInt();
     }

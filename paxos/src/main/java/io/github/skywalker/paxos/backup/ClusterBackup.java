@@ -4,11 +4,14 @@ import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeControl;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.group.checkpoint.BackupCheckpoints;
 import io.github.skywalker.paxos.managed.catalog.CatalogImages;
 import io.github.skywalker.paxos.operations.LayoutRows;
 import io.github.skywalker.paxos.runtime.CallClock;
+import io.github.skywalker.paxos.runtime.GuardedControl;
 import io.github.skywalker.storage.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -130,10 +133,15 @@ public final class ClusterBackup {
                 ControlResult.ofFailure(failure).status() == Status.HALTED
                     ? CompletableFuture.completedFuture(true)
                     : CompletableFuture.failedFuture(failure))
-        .thenCompose(hasState ->
-            hasState
-                ? node.control().local().checkpoint(group)
-                : CompletableFuture.completedFuture(0L));
+        .thenCompose(
+            hasState -> hasState ? take(node, group) : CompletableFuture.completedFuture(0L));
+  }
+
+  private static CompletableFuture<Long> take(Node node, int group) {
+    NodeControl local = node.control().local();
+    return GuardedControl.targetOf(local) instanceof BackupCheckpoints own
+        ? own.checkpointForBackup(group)
+        : local.checkpoint(group);
   }
 
   /**

@@ -14,6 +14,7 @@ import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.group.checkpoint.LogCleaner;
 import io.github.skywalker.paxos.group.checkpoint.LogHint;
 import io.github.skywalker.paxos.group.checkpoint.NewMachines;
+import io.github.skywalker.paxos.group.checkpoint.TrialTurns;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
@@ -24,6 +25,7 @@ import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.checkpoint.ImmutableFileScan;
 import java.io.IOException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Connects the checkpoints of a replica with its log, its machines and its life. Thread: any.
@@ -50,10 +52,12 @@ record CheckpointHooks(
   }
 
   GroupCheckpointing create(
-      Replica replica, NewMachines newMachines, Consumer<IOException> logFailed) {
+      Replica replica,
+      NewMachines newMachines,
+      Supplier<TrialTurns> turns,
+      Consumer<IOException> logFailed) {
     NodeResources resources = services.resources();
     CheckpointTransport transport = services.peers().checkpoints();
-    checks.noteUntried();
     LogCleaner cleaner =
         new LogCleaner(
             context.options(),
@@ -73,6 +77,7 @@ record CheckpointHooks(
             inUse,
             checks,
             this,
+            turns,
             life,
             resources.world().seed());
     return new GroupCheckpointing(

@@ -14,6 +14,7 @@ import io.github.skywalker.paxos.group.checkpoint.CheckpointPins;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.group.checkpoint.NewMachines;
+import io.github.skywalker.paxos.group.checkpoint.TrialTurns;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
@@ -40,6 +41,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -169,16 +171,9 @@ public final class Group {
                     proposals,
                     kept,
                     new CheckpointPins(context.clock()),
-                    new CheckpointChecks(
-                        context,
-                        kept,
-                        applier,
-                        resources.trials(),
-                        services.facts().typeOf(id),
-                        life,
-                        life::stepAtOnce),
+                    new CheckpointChecks(context, kept, applier, life::stepAtOnce),
                     post)
-                .create(replica, newMachines, logFailed);
+                .create(replica, newMachines, wiring, logFailed);
     this.parts =
         new ReplicaParts(
             context,
@@ -243,10 +238,16 @@ public final class Group {
           LifeLoop.Host,
           ProposalCheck.Facts,
           Applier.ValueReader,
-          Consumer<Event> {
+          Consumer<Event>,
+          Supplier<TrialTurns> {
     @Override
     public void accept(Event event) {
       groupLoop.post(event);
+    }
+
+    @Override
+    public TrialTurns get() {
+      return new MemberTurns(parts, transfers);
     }
 
     @Override

@@ -330,9 +330,12 @@ public final class ReplicaSurvey {
   private MachinesTold.Builder answer(MachinesAsked question) {
     MachinesTold.Builder answer = describe().setId(question.getId());
     CheckpointScheduler scheduler = host.checkpoints();
-    return question.getSavesFrom() > 0 && scheduler != null
-        ? answer.setSaving(save(scheduler, question.getSavesFrom()))
-        : answer;
+    if (scheduler != null && question.getSavesFrom() > 0) {
+      answer.setSaving(save(scheduler, question.getSavesFrom()));
+    } else if (scheduler != null && scheduler.claimsTrial()) {
+      answer.getSavingBuilder().setIsRunning(true); // Rule C29.
+    }
+    return answer;
   }
 
   /** Begins a checkpoint unless one is complete or requested. A failure is reported once. */

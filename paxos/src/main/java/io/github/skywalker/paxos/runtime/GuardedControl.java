@@ -39,7 +39,7 @@ public final class GuardedControl implements InvocationHandler {
   }
 
   /** Returns the object behind a guarded one, and any other object itself. */
-  static Object targetOf(Object control) {
+  public static Object targetOf(Object control) {
     return Proxy.isProxyClass(control.getClass())
             && Proxy.getInvocationHandler(control) instanceof GuardedControl guarded
         ? guarded.target

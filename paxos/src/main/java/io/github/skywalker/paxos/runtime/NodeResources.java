@@ -55,7 +55,7 @@ public record NodeResources(
   public static NodeResources open(NodeOptions options, World world, ChangedGroups.Observer ofWork)
       throws IOException {
     NodeLabels labels = new NodeLabels(options.self());
-    CheckpointTrials trials = new CheckpointTrials(world.clock(), world::heap);
+    CheckpointTrials trials = new CheckpointTrials(world::heap);
     Loops loops = new Loops(world, options);
     CountingObserver observer = new CountingObserver(options.observer());
     LogObserver written = new LogObserver(loops, observer);

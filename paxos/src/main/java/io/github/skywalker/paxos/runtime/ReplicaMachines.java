@@ -35,7 +35,8 @@ public final class ReplicaMachines implements MachineSource {
   /** Most groups have only this machine, and share the list. */
   private static final List<Integer> USUAL = List.of(StateMachine.FIRST_USER_MACHINE_ID);
 
-  private static final String SHARED_STATE =
+  /** Follows the name of a machine for which {@link #hasForeignState} holds. */
+  public static final String SHARED_STATE =
       " is new, but has the state of another machine. The machines of a factory must not share"
           + " their state, for example in a static field or an injected map. Let each one create"
           + " its own collections";
@@ -91,7 +92,7 @@ public final class ReplicaMachines implements MachineSource {
   }
 
   /** Returns false if a machine declares that it has no state, or has no field at all. */
-  public static boolean canHaveState(StateMachine machine) {
+  private static boolean canHaveState(StateMachine machine) {
     return machine.machineScope() != MachineScope.STATELESS
         && Stream.<Class<?>>iterate(machine.getClass(), Objects::nonNull, Class::getSuperclass)
             .flatMap(type -> Stream.of(type.getDeclaredFields()))
@@ -229,6 +230,11 @@ public final class ReplicaMachines implements MachineSource {
       return fits && !last.isOpen() ? null : " was given to another replica before";
     }
     return fits ? null : " has executed this log before, and would execute it twice";
+  }
+
+  /** Returns whether a machine that has neither executed nor loaded anything has a used state. */
+  public boolean hasForeignState(StateMachine machine) {
+    return sharesState(machine, false, true);
   }
 
   private boolean sharesState(StateMachine machine, boolean isUse, boolean replays) {

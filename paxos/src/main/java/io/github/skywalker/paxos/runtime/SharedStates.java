@@ -10,7 +10,6 @@ import io.github.skywalker.api.MachineSupplier;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.StreamCheckpoint;
-import io.github.skywalker.storage.checkpoint.WrittenFiles;
 import io.github.skywalker.util.MemoryAlarm;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -34,13 +33,16 @@ final class SharedStates {
   private static final Logger log = LoggerFactory.getLogger(SharedStates.class);
   private static final int NO_GROUP = -1;
 
+  /** A checkpoint may contain the time of its writing, whose text varies by this length. */
+  private static final int TIME_TEXT_BYTES = 10;
+
   /** The digest of a state; if it has none, the size of its stream. */
   private record Sample(@Nullable HashCode digest, long bytes) {
     boolean differsFrom(@Nullable Sample other) {
       return other != null
           && (digest == null) == (other.digest == null)
           && !(Objects.equals(digest, other.digest)
-              && WrittenFiles.mayBeOfOneState(bytes, other.bytes));
+              && Math.abs(bytes - other.bytes) <= TIME_TEXT_BYTES);
     }
   }
 

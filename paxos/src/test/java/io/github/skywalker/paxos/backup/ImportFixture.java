@@ -96,6 +96,11 @@ abstract class ImportFixture {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // Trials have their own tests.
+    }
+
+    @Override
     public void restore(long instance, Path from) throws IOException {
       String text = Files.readString(from.resolve("count"));
       switch (text) {

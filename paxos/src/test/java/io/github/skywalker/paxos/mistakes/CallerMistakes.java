@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
 /** Mistakes of the code that proposes commands. */
 @NullMarked
 final class CallerMistakes {
-  private static final GroupType CORRECT = group -> group.machine(new Notes());
+  private static final GroupType CORRECT = group -> group.machine(Notes::new);
   private static final String REUSED = "a different command was executed with this request id";
 
   private CallerMistakes() {}

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class CheckpointMistakes {
   private static final String UNREADABLE = "cannot load its own checkpoint";
   private static final String OTHER_DIGEST = "has another digest";
-  private static final String LATER_COMMANDS = "the effects of later commands";
+  private static final String OBJECT = "is passed as an object";
   private static final String CHANGED = "has changed since a machine has linked it";
 
   private CheckpointMistakes() {}
@@ -146,7 +146,7 @@ final class CheckpointMistakes {
   }
 
   /** Checks that no node takes a checkpoint, and returns the reason of the last one. */
-  private static String refusal(Service service) {
+  static String refusal(Service service) {
     String reason = "";
     for (int place = 0; place < Service.NODES; place++) {
       var _ = service.commandsAt(place);
@@ -208,25 +208,34 @@ final class CheckpointMistakes {
             "a machine does not finish its GZIPOutputStream", "EOFException", () -> new Zipped(0)),
         Mistake.reported(
             "a machine that is passed as an object does not finish its GZIPOutputStream",
-            "EOFException",
+            OBJECT,
             service -> {
-              String reason =
-                  refusal(service.start(withoutFactory(() -> new Zipped(0), 0)).write(5));
-              assertTrue(reason.contains(UNREADABLE), reason);
+              var _ = refusal(service.start(withoutFactory(() -> new Zipped(0), 0)).write(5));
             }),
         Mistake.harmless(
             "commands continue while unreadable checkpoints become due on all nodes",
             service -> {
-              service.start(
-                  group -> group.machine(new Zipped(0)).checkpointInstances(10).keptInstances(0));
+              service.start(group ->
+                  group.machine(() -> new Zipped(0)).checkpointInstances(10).keptInstances(0));
               service.write(60).awaitInHealth(UNREADABLE);
               var _ = refusal(service);
             }),
         Mistake.reported(
-            "the restore of an object does not clear the old state",
-            OTHER_DIGEST,
+            "the checkpoint of an object with a digest omits its state",
+            OBJECT,
             service -> {
-              var _ = refusal(service.start(withoutFactory(Appending::new, 0)).write(5));
+              Supplier<StateMachine> machines =
+                  () ->
+                      new Notes() {
+                        @Override
+                        public StreamWriter captureStream() {
+                          return out -> out.write(0);
+                        }
+
+                        @Override
+                        public void restoreStream(DataInputStream in) {}
+                      };
+              var _ = refusal(service.start(withoutFactory(machines, 0)).write(5));
             }),
         Mistake.refused(
             "a backup is taken of an unreadable checkpoint",
@@ -268,9 +277,8 @@ final class CheckpointMistakes {
                     return out -> out.write(held);
                   }
                 }),
-        Mistake.reported(
-            "a capture takes no copy, and commands follow before it is written",
-            LATER_COMMANDS,
+        Mistake.harmless(
+            "a capture takes no copy, and commands are waiting",
             service -> {
               service.start(group ->
                   group
@@ -291,17 +299,14 @@ final class CheckpointMistakes {
                 for (int i = 0; i < 10; i++) {
                   service.note(round + "-" + i, calls.get(i).join());
                 }
-                if (service.cluster.runningNodes().stream()
-                    .anyMatch(node -> node.health().toString().contains(LATER_COMMANDS))) {
-                  return;
-                }
               }
+              service.restartAll(service.correction);
             }),
         Mistake.reported(
             "a state is not serializable",
             "NotSerializableException",
             service -> {
-              Supplier<StateMachine> machines =
+              MachineSupplier machines =
                   () ->
                       new Notes() {
                         @Override
@@ -309,7 +314,7 @@ final class CheckpointMistakes {
                           return out -> new ObjectOutputStream(out).writeObject(this);
                         }
                       };
-              service.start(withoutFactory(machines, 0)).write(2);
+              service.start(eager(machines)).write(2);
               Wait.seconds(30).until(() -> service.node(0).health().warnings().isEmpty());
               var _ = refusal(service);
               assertEquals(
@@ -373,7 +378,7 @@ final class CheckpointMistakes {
             "an untried checkpoint is unreadable, and the whole log is there",
             service -> {
               checkpoint(service.start(withoutFactory(() -> untried(0), 1000)).write(5));
-              service.restartAll(place -> withoutFactory(() -> new Zipped(1000), 1000));
+              service.restartAll(place -> eager(() -> new Zipped(1000)));
               assertReplaced(service);
             }),
         Mistake.harmless(
@@ -390,7 +395,11 @@ final class CheckpointMistakes {
             "a release changes the format of both checkpoints, and the whole log is there",
             service -> {
               checkpoint(
-                  checkpoint(service.start(withoutFactory(Notes::new, 1000)).write(3)).write(3));
+                  checkpoint(
+                          service
+                              .start(group -> group.machine(Notes::new).keptInstances(1000))
+                              .write(3))
+                      .write(3));
               service.restartAll(place -> eager(() -> new Zipped(1000)));
               assertReplaced(service);
             }),
@@ -399,7 +408,11 @@ final class CheckpointMistakes {
             "ZipException",
             service -> {
               checkpoint(
-                  checkpoint(service.start(withoutFactory(Notes::new, 0)).write(3)).write(3));
+                  checkpoint(
+                          service
+                              .start(group -> group.machine(Notes::new).keptInstances(0))
+                              .write(3))
+                      .write(3));
               long newest =
                   LocalReplica.of(service.node(0), service.id()).report().checkpointInstance();
               service.restartAll(place -> eager(() -> new Zipped(1000)));
@@ -439,8 +452,9 @@ final class CheckpointMistakes {
                     return Optional.of(() -> held);
                   }
                 }),
-        Mistake.harmless(
+        Mistake.reported(
             "a digest throws",
+            "not written yet",
             service -> {
               MachineSupplier machines =
                   () ->
@@ -450,7 +464,8 @@ final class CheckpointMistakes {
                           throw new UnsupportedOperationException("not written yet");
                         }
                       };
-              checkpoint(service.start(eager(machines)).write(3));
+              var _ = refusal(service.start(eager(machines)).write(3));
+              var _ = refusal(service.write(1));
             }));
   }
 }

@@ -4,7 +4,6 @@ import static io.github.skywalker.paxos.mistakes.CheckpointMistakes.checkpoint;
 import static io.github.skywalker.paxos.mistakes.CheckpointMistakes.eager;
 import static io.github.skywalker.paxos.mistakes.Notes.bytes;
 import static io.github.skywalker.paxos.mistakes.Notes.text;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -15,19 +14,14 @@ import io.github.skywalker.api.MachineSupplier;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.virtual.VirtualBed;
-import java.io.BufferedWriter;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.ObjectInputStream;
-import java.io.ObjectOutputStream;
-import java.io.OutputStreamWriter;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -98,35 +92,6 @@ final class FactoryMistakes {
     }
   }
 
-  /** Its checkpoint has the capacity of a map that each command fills and empties. */
-  private static final class Serialized extends WithoutDigest {
-    private Map<?, ?> loaded = new HashMap<>();
-
-    @Override
-    public @Nullable Object execute(Execution execution) throws Exception {
-      Map<Integer, Integer> grown = new HashMap<>(1000);
-      grown.put(1, 1);
-      grown.clear();
-      loaded = grown;
-      return bytes("");
-    }
-
-    @Override
-    public StreamWriter captureStream() {
-      Map<?, ?> held = loaded;
-      return out -> new ObjectOutputStream(out).writeObject(held);
-    }
-
-    @Override
-    public void restoreStream(DataInputStream in) throws IOException {
-      try {
-        loaded = (Map<?, ?>) new ObjectInputStream(in).readObject();
-      } catch (ClassNotFoundException unknown) {
-        throw new IOException(unknown);
-      }
-    }
-  }
-
   private static Mistake failsTrial(String name, String cause, MachineSupplier machines) {
     return Mistake.reported(
         name,
@@ -166,6 +131,24 @@ final class FactoryMistakes {
         });
   }
 
+  /** The checkpoint might omit the list. No command is undone. */
+  private static Mistake sharesInTrial(String name, Function<List<String>, Notes> machines) {
+    return Mistake.reported(
+        name,
+        SHARED,
+        service -> {
+          service.startEach(_ -> {
+            List<String> bean = new ArrayList<>();
+            return eager(() -> machines.apply(bean));
+          });
+          var _ = service.write(3).commandsAt(0);
+          var taken = service.node(0).control().local().checkpoint(service.id());
+          service.write(3);
+          assertThrows(CompletionException.class, taken::join);
+          service.assertIntact();
+        });
+  }
+
   static List<Mistake> all() {
     return List.of(
         sharesWithLaterGroup("sharing: a later group gets the same list", true),
@@ -198,52 +181,10 @@ final class FactoryMistakes {
               second.create(Service.TYPE, Service.NODES).join();
               assertEquals("2", text(second.propose(bytes("own")).join().outputBytes()));
             }),
-        Mistake.harmless(
-            "a factory gives one list to all its machines",
-            service -> {
-              service.startEach(place -> {
-                List<String> bean = new ArrayList<>();
-                return eager(() -> new Injected(bean));
-              });
-              var _ = service.write(3).commandsAt(0);
-              var taken = service.node(0).control().local().checkpoint(service.id());
-              service.write(3);
-              taken.join();
-            }),
-        Mistake.harmless(
+        sharesInTrial("a factory gives one list to all its machines", Injected::new),
+        sharesInTrial(
             "a factory gives one list to all its machines, which also have a counter each",
-            service -> {
-              service.startEach(place -> {
-                List<String> bean = new ArrayList<>();
-                return eager(() -> new Counted(bean));
-              });
-              var _ = service.write(3).commandsAt(0);
-              var taken = service.node(0).control().local().checkpoint(service.id());
-              service.write(3);
-              taken.join();
-            }),
-        failsTrial(
-            "a restore without digests reads into a local variable",
-            "has the state of a new machine",
-            () ->
-                new WithoutDigest() {
-                  @Override
-                  public void restoreStream(DataInputStream in) throws IOException {
-                    var _ = split(in.readAllBytes());
-                  }
-                }),
-        failsTrial(
-            "a machine without digests does not flush its writer",
-            "writes an empty checkpoint",
-            () ->
-                new WithoutDigest() {
-                  @Override
-                  public StreamWriter captureStream() {
-                    String held = text(state());
-                    return out ->
-                        new BufferedWriter(new OutputStreamWriter(out, UTF_8)).write(held);
-                  }
-                }),
+            Counted::new),
         failsTrial(
             "a machine with digests writes nothing",
             "has another digest",
@@ -253,9 +194,6 @@ final class FactoryMistakes {
                   public StreamWriter captureStream() {
                     return out -> {};
                   }
-                }),
-        new Mistake(
-            "no mistake: an emptied map is serialized with its capacity",
-            service -> checkpoint(service.start(eager(Serialized::new)).write(3))));
+                }));
   }
 }

@@ -45,7 +45,7 @@ final class Service implements AutoCloseable {
   final Path files;
 
   /** The release without the mistake. */
-  IntFunction<GroupType> correction = place -> group -> group.machine(new Notes());
+  IntFunction<GroupType> correction = place -> group -> group.machine(Notes::new);
 
   /** Removes the parts of an answer that are no commands. */
   UnaryOperator<List<String>> commandsInAnswer = same -> same;

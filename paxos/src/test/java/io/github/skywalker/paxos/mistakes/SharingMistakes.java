@@ -42,6 +42,11 @@ final class SharingMistakes {
     private boolean hasFailed;
 
     @Override
+    public boolean needsTrial() {
+      return false; // An object allows none.
+    }
+
+    @Override
     public @Nullable Object execute(Execution execution) throws Exception {
       if (!hasFailed && text(execution.copyValue()).equals("x")) {
         hasFailed = true;

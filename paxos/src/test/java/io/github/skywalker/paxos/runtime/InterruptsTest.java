@@ -191,6 +191,11 @@ final class InterruptsTest {
             }
 
             @Override
+            public boolean needsTrial() {
+              return false; // Trials have their own tests.
+            }
+
+            @Override
             public void restore(long instance, Path from) {
               interruptIn("restore");
             }

@@ -87,6 +87,11 @@ final class TestNodes implements AutoCloseable {
             }
 
             @Override
+            public boolean needsTrial() {
+              return false; // Trials have their own tests.
+            }
+
+            @Override
             public void restore(long instance, Path from) {}
           });
     }

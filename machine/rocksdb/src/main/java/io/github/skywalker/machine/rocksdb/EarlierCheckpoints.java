@@ -24,7 +24,8 @@ public interface EarlierCheckpoints {
   int lastVersion();
 
   /**
-   * Reads a checkpoint of the earlier machine. Thread: apply loop.
+   * Reads a checkpoint of the earlier machine. It also reads each one that {@link #write} has
+   * written, which fails if the rows differ. Thread: apply loop; for that, the checkpoint loop.
    *
    * @param rows receives exactly the rows that the commands up to the checkpoint would have left,
    *     in any order. It copies their arrays, and has no limit.

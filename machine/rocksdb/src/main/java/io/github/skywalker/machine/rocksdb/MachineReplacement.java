@@ -3,6 +3,7 @@ package io.github.skywalker.machine.rocksdb;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Iterables;
+import com.google.common.hash.Hashing;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /** The steps by which a {@link RocksMachine} replaces an earlier machine. Thread: apply loop. */
@@ -56,10 +58,11 @@ record MachineReplacement(EarlierCheckpoints earlier) {
       @Override
       public void writeTo(Path directory) throws IOException {
         Iterable<List<Row>> pages = () -> pages(snapshot).iterator();
+        Iterable<Row> rows =
+            Iterables.transform(Iterables.concat(pages), MachineReplacement::withoutPrefix);
         try {
-          earlier.write(
-              Iterables.transform(Iterables.concat(pages), MachineReplacement::withoutPrefix),
-              directory);
+          earlier.write(rows, directory);
+          requireComplete(rows, directory);
         } catch (UncheckedIOException failure) {
           throw requireNonNull(failure.getCause());
         }
@@ -70,6 +73,27 @@ record MachineReplacement(EarlierCheckpoints earlier) {
         snapshot.close();
       }
     };
+  }
+
+  /** Reads a checkpoint back, and compares the sums of the hashes of the rows. Rule C25. */
+  private void requireComplete(Iterable<Row> rows, Path directory) throws IOException {
+    LongAdder difference = new LongAdder();
+    rows.forEach(row -> difference.add(hashOf(row)));
+    earlier.read(directory, row -> difference.add(-hashOf(row)));
+    if (difference.sum() != 0) {
+      throw new IOException(
+          earlier.getClass().getName() + " reads other rows from a checkpoint than it has written");
+    }
+  }
+
+  private static long hashOf(Row row) {
+    return Hashing.murmur3_128()
+        .newHasher()
+        .putInt(row.key().length)
+        .putBytes(row.key())
+        .putBytes(row.value())
+        .hash()
+        .asLong();
   }
 
   private static Stream<List<Row>> pages(RocksSnapshot snapshot) {

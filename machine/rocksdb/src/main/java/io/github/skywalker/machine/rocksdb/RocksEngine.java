@@ -73,8 +73,8 @@ public final class RocksEngine implements AutoCloseable {
   @FunctionalInterface
   public interface MachineCreator {
     /**
-     * Returns a new machine. It is also called for the trial of a checkpoint, with another
-     * database, so do not keep a reference to the machine.
+     * Returns a new machine. It is also called for the trial of an import, with another database,
+     * so do not keep a reference to the machine.
      *
      * @throws Exception if that fails; the database is then closed
      */
@@ -83,8 +83,7 @@ public final class RocksEngine implements AutoCloseable {
 
   /**
    * Returns the supplier of a machine with a database, as in {@code group.machine(engine.machine(
-   * directory, Bank::new))}. The node tries checkpoints in a second database, which has links to
-   * their tables.
+   * directory, Bank::new))}. The node tries an imported state in a second database.
    *
    * @param directory as for {@link #open}
    */

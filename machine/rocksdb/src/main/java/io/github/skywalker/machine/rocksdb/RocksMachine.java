@@ -524,6 +524,11 @@ public abstract class RocksMachine<C, Q, R>
           }
 
           @Override
+          public boolean needsTrial() {
+            return false; // The library links the files, and reads an earlier format back itself.
+          }
+
+          @Override
           public void restore(long instance, Path directory) throws IOException {
             commits.lock.lock();
             try {

@@ -153,6 +153,13 @@ class MachineReplacementTest {
   }
 
   @Test
+  void aCheckpointThatIsReadAsOtherRowsFails() throws Exception {
+    machine.add("two\nlines", EARLIER);
+    IOException failure = assertThrows(IOException.class, () -> write(machine.capture()));
+    assertTrue(failure.getMessage().contains("reads other rows"), failure.getMessage());
+  }
+
+  @Test
   void checkpointsAndDigestsChangeWithTheFirstCommandOfANewVersion() throws Exception {
     machine.add("a", EARLIER);
     assertTrue(machine.stateDigest().isEmpty());

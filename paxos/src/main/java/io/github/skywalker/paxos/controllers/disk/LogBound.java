@@ -122,7 +122,8 @@ final class LogBound {
       log.warn(
           "Group {} keeps its whole log, because a machine has no checkpoints. That holds for {}"
               + " groups with old values. The log of this node has {} MiB, and each start reads"
-              + " and executes it. Implement StateMachine.checkpoint.",
+              + " and executes it. Implement StateMachine.checkpoint and stateDigest, and pass a"
+              + " factory.",
           labels.ofGroup(unable.get(0)),
           unable.size(),
           store.usedBytes() >> 20);

@@ -117,7 +117,7 @@ public final class NodeReporter {
             .limit(NodeReport.MAX_PROBLEMS)
             .map(warning -> shorten(warning.toString()))
             .toList(),
-        resources.trials().notes());
+        List.of());
   }
 
   private Comparator<ReadOnlyGroup> order(List<ReadOnlyGroup> found, Map<Integer, String> reasons) {

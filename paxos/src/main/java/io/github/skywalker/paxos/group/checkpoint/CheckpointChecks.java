@@ -1,12 +1,16 @@
 package io.github.skywalker.paxos.group.checkpoint;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Iterables;
+import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.MachineScope;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Capture;
+import io.github.skywalker.paxos.group.checkpoint.CheckpointDefect.Kind;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
-import io.github.skywalker.paxos.protocol.life.LifeView;
-import io.github.skywalker.paxos.runtime.CheckpointTrials;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.ReplicaMachines;
 import io.github.skywalker.storage.checkpoint.DeclaredFiles;
@@ -15,13 +19,14 @@ import io.github.skywalker.storage.checkpoint.LinkedFiles;
 import io.github.skywalker.util.ExceptionText;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +41,13 @@ import org.slf4j.LoggerFactory;
 public final class CheckpointChecks {
   private static final Logger log = LoggerFactory.getLogger(CheckpointChecks.class);
 
-  /** The pause after a failed load, which costs a rebuild. It doubles with each further one. */
+  /** Up to this size of a checkpoint, the pause of a trial is short. */
+  private static final long SMALL_BYTES = 1 << 20;
+
+  /** A trial that has taken longer is no short one, whatever its size. */
+  private static final long SHORT_NANOS = 1_000_000_000;
+
+  /** The pause after a trial that is impossible, or has cost a rebuild. It doubles each time. */
   private static final long FIRST_PAUSE_NANOS = 10_000_000_000L;
 
   private static final long MAX_PAUSE_NANOS = 3_600_000_000_000L;
@@ -44,18 +55,21 @@ public final class CheckpointChecks {
   private final GroupContext context;
   private final GroupCheckpoints kept;
   private final Applier applier;
-  private final CheckpointTrials trials;
-  private final String typeName;
-  private final Supplier<LifeView> life;
   private final Consumer<LifeEvent> faults;
 
-  /** The present pause after a failed load; 0 if the last load has passed. */
+  /** Whether a trial replaces running machines. */
+  private final boolean reloads;
+
+  /** The present pause; 0 if the last checkpoint has got its name. */
   private volatile long pauseNanos;
 
   private volatile long failedAt;
 
-  /** Whether the last checkpoint has got its name without a trial that was due. */
-  private volatile boolean owesTrial;
+  /** Whether the machines have allowed no trial of the last checkpoint. */
+  private volatile boolean isUntried;
+
+  /** Whether the last trial has paused the machines for more than {@link #SHORT_NANOS}. */
+  private volatile boolean wasSlow;
 
   /** The files that the last checkpoint of this process shares with the machines. */
   private volatile LinkedFiles links = LinkedFiles.NONE;
@@ -78,81 +92,73 @@ public final class CheckpointChecks {
   /**
    * Creates the checks of a group.
    *
-   * @param typeName the name of the group's type; empty for a static group
    * @param faults steps the life of the replica at once
    */
   public CheckpointChecks(
-      GroupContext context,
-      GroupCheckpoints kept,
-      Applier applier,
-      CheckpointTrials trials,
-      String typeName,
-      Supplier<LifeView> life,
-      Consumer<LifeEvent> faults) {
+      GroupContext context, GroupCheckpoints kept, Applier applier, Consumer<LifeEvent> faults) {
     this.context = context;
     this.kept = kept;
     this.applier = applier;
-    this.trials = trials;
-    this.typeName = typeName;
-    this.life = life;
     this.faults = faults;
+    this.reloads = haveFactories(tried(true));
   }
 
-  /** Reports the machines of the group whose checkpoints can never be tried. */
-  public void noteUntried() {
-    if (!context.isWitness() && applier.machines().hasCheckpoints()) {
-      candidates().filter(each -> !canTry(each)).forEach(trials::lacksFactory);
-    }
-  }
-
-  private Stream<StateMachine> candidates() {
+  /** Returns the ids of the machines that need a trial, and are in memory or are not. */
+  private List<Integer> tried(boolean inMemory) {
     return applier.machines().inOrderOfOptions().stream()
-        .filter(machine -> machine.checkpoint().filter(Checkpoint::needsTrial).isPresent());
+        .filter(machine -> machine.storesOwnState() != inMemory)
+        .filter(machine -> machine.machineScope() != MachineScope.STATELESS)
+        .filter(machine -> machine.checkpoint().filter(Checkpoint::needsTrial).isPresent())
+        .map(StateMachine::machineId)
+        .toList();
   }
 
-  private boolean canTry(StateMachine machine) {
-    return !machine.storesOwnState() || hasSupplier(machine);
+  private boolean haveFactories(List<Integer> ids) {
+    return !ids.isEmpty()
+        && ids.stream().allMatch(id -> context.options().supplierOf(id).isPresent());
   }
 
-  private boolean hasSupplier(StateMachine machine) {
-    return applier.machines().source().supplierOf(machine.machineId()).isPresent();
+  /** Returns whether a trial needs room for a second copy of the files. */
+  boolean loadsSecondMachine() {
+    return haveFactories(tried(false));
   }
 
-  private Object typeOf(StateMachine machine) {
-    return List.of(typeName, machine.machineId(), machine.getClass());
+  /**
+   * Returns whether the next trial will probably pause the machines for long.
+   *
+   * @param loggedBytes the size of the values since the last checkpoint
+   */
+  boolean pausesLong(long loggedBytes) {
+    long bytes = kept.newest() > 0 ? kept.newestBytes() : loggedBytes;
+    return (wasSlow || bytes > SMALL_BYTES) && !isUntried && reloads;
   }
 
-  private boolean isDue(StateMachine machine) {
-    long bytes = machine.storesOwnState() ? 0 : kept.newestBytes();
-    return canTry(machine)
-        && (failure != null || trials.isDue(typeOf(machine), bytes, hasSupplier(machine)));
-  }
-
-  /** Whether the state may be dropped: the last checkpoint and the log would lead to it again. */
-  private boolean mayReload() {
-    LifeView now = life.get();
-    return now.hasStarted()
-        && !now.isStopped()
-        && !now.keepsLog()
-        && kept.newest() >= now.dispute().decision().instance()
-        && !applier.skips().span(kept.newest());
+  /** Returns whether the last checkpoint has failed, because the machines allow no trial. */
+  public boolean isUntried() {
+    return isUntried;
   }
 
   /** Chooses the checks of the checkpoint that is captured next. Thread: apply loop. */
-  Pending plan() {
-    return new Pending();
+  Pending plan(BooleanSupplier isWanted) {
+    return new Pending(isWanted);
   }
 
-  /** Builds the state again from the last checkpoint and the log. Thread: apply loop. */
-  private void rebuild(String why) {
-    failure = why;
-    failedAt = context.clock().nanos();
-    pauseNanos = Math.min(MAX_PAUSE_NANOS, Math.max(FIRST_PAUSE_NANOS, 2 * pauseNanos));
-    applier.stop();
-    faults.accept(
-        new LifeEvent.CheckpointUnreadable(
-            why + ". The log is kept, and the state is built from it",
-            ReplicaMachines.canRenew(context.options())));
+  /** Builds an unknown state again from the last checkpoint and the log. Thread: any. */
+  private CheckpointDefect noted(CheckpointDefect defect) {
+    isUntried = defect.kind == Kind.UNTRIED;
+    if (defect.kind != Kind.FAULTY) {
+      failure = defect.getMessage();
+      failedAt = context.clock().nanos();
+      pauseNanos = Math.clamp(2 * pauseNanos, FIRST_PAUSE_NANOS, MAX_PAUSE_NANOS);
+    }
+    if (defect.kind == Kind.STATE_UNKNOWN) {
+      applier.stop();
+      faults.accept(
+          new LifeEvent.CheckpointUnreadable(
+              defect.getMessage() + ". The log is kept, and the state is built from it",
+              ReplicaMachines.canRenew(context.options())));
+    }
+    return defect;
   }
 
   /** Returns the defect for which no checkpoint is taken at present; null if there is none. */
@@ -162,56 +168,47 @@ public final class CheckpointChecks {
 
   /** The checks of one checkpoint. Thread: the loop that writes checkpoints, unless stated. */
   final class Pending implements AutoCloseable {
-    private final List<Integer> inMemory = new ArrayList<>();
-    private final List<Integer> withFiles = new ArrayList<>();
-    private final List<CheckpointTrial> begun = new ArrayList<>();
-    private final boolean lacksTrial;
-    private boolean hasRoom;
+    private final List<Integer> inMemory = tried(true);
+
+    /** By the id of the machine. */
+    private final Map<Integer, CheckpointTrial> trials = new TreeMap<>();
+
+    private final BooleanSupplier isWanted;
     private LinkedFiles linked = LinkedFiles.NONE;
 
-    private Pending() {
-      candidates()
-          .filter(CheckpointChecks.this::isDue)
-          .forEach(each -> (each.storesOwnState() ? withFiles : inMemory).add(each.machineId()));
-      lacksTrial = !inMemory.isEmpty() && !mayReload();
-      if (lacksTrial) {
-        inMemory.clear();
-      }
+    private Pending(BooleanSupplier isWanted) {
+      this.isWanted = isWanted;
     }
 
-    /** Returns whether {@link #reload} loads the checkpoint into running machines. */
+    /** Returns whether {@link #begin} replaces running machines. */
     boolean reloads() {
-      return !inMemory.isEmpty();
+      return reloads;
     }
 
-    /** Begins the trials of machines with their own files. Thread: apply loop, at the capture. */
-    void begin(BooleanSupplier isWanted, BooleanSupplier lacksSpace) {
-      hasRoom = reloads() && !lacksSpace.getAsBoolean();
-      var setting = new SecondMachineTrial.Setting(trials, context.clock(), isWanted, lacksSpace);
-      for (int id : withFiles) {
-        StateMachine machine = applier.machines().get(id);
-        begun.add(new SecondMachineTrial(kept, applier, machine, typeOf(machine), setting));
-      }
-    }
-
-    /** Writes and loads the files of the machines in memory. Thread: apply loop, at the capture. */
-    void reload(Capture capture, Path checkpoint) throws IOException {
-      for (int id : inMemory) {
-        Object type = typeOf(applier.machines().get(id));
-        ReloadTrial trial = new ReloadTrial(kept, applier, applier.machines().get(id), type);
-        begun.add(trial);
-        long began = context.clock().nanos();
-        try {
-          applier.runTrial(
-              id, () -> trial.run(capture, checkpoint, trials.hasHadContent(type), hasRoom));
-        } catch (CheckpointDefect defect) {
-          trials.failed(type);
-          if (trial.hasTouchedState()) {
-            rebuild(String.valueOf(defect.getMessage()));
+    /**
+     * Begins all trials, and completes those in memory. Thread: apply loop, at the capture.
+     *
+     * @param checkpoint creates the directory of the checkpoint
+     */
+    void begin(Capture capture, Callable<Path> checkpoint) throws Exception {
+      long began = context.clock().nanos();
+      try {
+        for (int id : Iterables.concat(inMemory, tried(false))) {
+          trials.put(id, new CheckpointTrial(kept, applier, id));
+        }
+        for (int id : inMemory) {
+          Path into = checkpoint.call();
+          try (CheckpointTrial trial = requireNonNull(trials.remove(id))) {
+            applier.runTrial(id, () -> trial.reload(capture.snapshots(), into));
           }
-          throw defect;
-        } finally {
-          trials.worked(context.clock().nanos() - began);
+        }
+      } catch (CheckpointDefect defect) {
+        throw noted(defect);
+      } finally {
+        long nanos = context.clock().nanos() - began;
+        wasSlow = nanos > SHORT_NANOS;
+        if (!inMemory.isEmpty()) {
+          context.work().worked(BackgroundJob.CHECKPOINT, nanos);
         }
       }
     }
@@ -221,22 +218,21 @@ public final class CheckpointChecks {
         throws IOException {
       String changed = findChangedLink();
       if (changed != null) {
-        throw new CheckpointDefect(changed, null);
+        throw new CheckpointDefect(Kind.FAULTY, changed, null);
       }
       linked = LinkedFiles.of(kept, instance, checkpoint, machines, declared);
-      for (CheckpointTrial trial : begun) {
-        long began = context.clock().nanos();
-        try {
-          long bytes = trial.finish(checkpoint, declared);
-          if (bytes >= 0) { // isDue compares the size of whole checkpoints.
-            trials.passed(trial.type, bytes == 0 ? 0 : Math.max(bytes, kept.newestBytes()));
-          }
-        } catch (CheckpointDefect defect) {
-          trials.failed(trial.type);
-          throw defect;
-        } finally {
-          trials.worked(context.clock().nanos() - began);
+      try {
+        for (CheckpointTrial trial : trials.values()) {
+          trial.loadIntoSecond(checkpoint, declared, this::requireWanted);
         }
+      } catch (CheckpointDefect defect) {
+        throw noted(defect);
+      }
+    }
+
+    private void requireWanted() {
+      if (!isWanted.getAsBoolean()) {
+        throw new CancellationException("The checkpoint is not needed any more");
       }
     }
 
@@ -245,22 +241,22 @@ public final class CheckpointChecks {
       hasChecksums = hasChecksums || linked.haveChecksums();
       areLinksProven = hasChecksums || !links.isEmpty();
       links = linked;
-      owesTrial = lacksTrial;
-      pauseNanos = lacksTrial ? pauseNanos : 0;
+      isUntried = false;
+      pauseNanos = 0;
     }
 
     @Override
     public void close() {
-      begun.forEach(CheckpointTrial::close);
+      trials.values().forEach(CheckpointTrial::close);
     }
   }
 
   /**
-   * Returns whether the log should stay until the next checkpoint: the last one lacks its trial, or
-   * the only one has links to files that the machines have had no time to change.
+   * Returns whether the log should stay until the next checkpoint: the only one has links to files
+   * that the machines have had no time to change.
    */
   boolean awaitsProof() {
-    return owesTrial || (!links.isEmpty() && !areLinksProven && kept.instances().size() == 1);
+    return !links.isEmpty() && !areLinksProven && kept.instances().size() == 1;
   }
 
   /** Returns whether no linked file has changed. Call it before the log is deleted. */

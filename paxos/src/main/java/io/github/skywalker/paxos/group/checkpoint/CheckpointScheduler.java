@@ -103,6 +103,7 @@ public final class CheckpointScheduler {
 
   private final GroupOptions options;
   private final LogHint hint;
+  private final Supplier<TrialTurns> turns;
   private final Supplier<LifeView> life;
   private final GroupCheckpoints kept;
   private final Replica replica;
@@ -149,6 +150,9 @@ public final class CheckpointScheduler {
   /** The earliest time of a checkpoint that only {@linkplain #measureState measures the state}. */
   private long measureAt;
 
+  /** Null until the first long trial. */
+  private volatile @Nullable TrialClaim claim;
+
   private Result last = Result.NONE;
 
   private long failedAt;
@@ -175,11 +179,13 @@ public final class CheckpointScheduler {
       CheckpointPins inUse,
       CheckpointChecks checks,
       LogHint hint,
+      Supplier<TrialTurns> turns,
       Supplier<LifeView> life,
       long seed) {
     this.context = context;
     this.life = life;
     this.hint = hint;
+    this.turns = turns;
     this.options = context.options();
     this.kept = kept;
     this.replica = replica;
@@ -196,6 +202,7 @@ public final class CheckpointScheduler {
             cleaner,
             context.checkpointLoop(),
             applier.machines().storeOwnState(),
+            checks.loadsSecondMachine(),
             () -> closed,
             () -> bytes);
     this.clock = context.clock();
@@ -275,13 +282,32 @@ public final class CheckpointScheduler {
             || (lacksNamedState() && !pauses() && hasRoom());
     if (isWanted && maySkip(at)) {
       settlePlannedSkip();
-    } else if (isWanted && !replica.hasVoteForSkip()) {
+    } else if (isWanted && !replica.hasVoteForSkip() && hasTurn(at)) {
       Point point = NoMachine.isIn(options) ? storedPoint() : presentPoint();
 
       if (point != null) {
         take(point);
       }
     }
+  }
+
+  /** A long trial waits until the group can spare this replica. Rule C29. */
+  private boolean hasTurn(long instance) {
+    if (instance <= kept.newest() || life.get().isStopped() || !checks.pausesLong(bytes)) {
+      return true;
+    }
+    TrialClaim present = claim;
+    if (present == null) {
+      present = new TrialClaim(context, turns.get(), seed, this::consider);
+      claim = present;
+    }
+    return present.acquire(needsSpace() || !asked.isEmpty() || lacksNamedState());
+  }
+
+  /** Returns whether the other members must wait with their long trials. Thread: any. */
+  public boolean claimsTrial() {
+    TrialClaim present = claim;
+    return present != null && present.isHeld();
   }
 
   /** Whether the machines are ahead of an instance, or a skip makes its state invalid. Rule K5. */
@@ -464,7 +490,7 @@ public final class CheckpointScheduler {
    */
   public long avoidableCommands() {
     boolean isBound =
-        possible
+        isPossible()
             && !options.hasLargeCheckpointInstances()
             && applier.machines().executeLogAgain()
             && !applier.isStopped()
@@ -488,9 +514,9 @@ public final class CheckpointScheduler {
     }
   }
 
-  /** Returns whether all machines of the group support checkpoints. Thread: any. */
+  /** Returns whether all machines support checkpoints, and allow their trial. Thread: any. */
   public boolean isPossible() {
-    return possible;
+    return possible && !checks.isUntried();
   }
 
   /**
@@ -648,7 +674,7 @@ public final class CheckpointScheduler {
     /** A load could destroy a captured state, or leave two states in the heap. Rule C28. */
     @Override
     public boolean waitsForOthers() {
-      planned = checks.plan();
+      planned = checks.plan(this::isWanted);
       CompletableFuture<Void> free = applier.captures().allClosed();
       boolean waits = planned.reloads() && !free.isDone();
       if (waits) {
@@ -667,7 +693,6 @@ public final class CheckpointScheduler {
     @Override
     public void captured(Capture capture) {
       CheckpointChecks.Pending pending = Objects.requireNonNull(planned);
-      pending.begin(this::isWanted, cleaner::isDiskNearlyFull);
       CheckpointWriter writer =
           new CheckpointWriter(
               kept,
@@ -683,7 +708,7 @@ public final class CheckpointScheduler {
               this::isWanted,
               reasons.contains(Reason.SHARED_SYNC) ? this::afterOtherGroups : null,
               this);
-      if (!writer.reload()) {
+      if (!writer.beginTrials()) {
         return;
       }
       if ((mayWait || keepsLog()) && hint.storedUpTo() < image.instance()) {
@@ -779,7 +804,11 @@ public final class CheckpointScheduler {
         }
       }
       Status status = closed ? Status.STOPPED : Status.INVALID_NODE;
-      fail(waiting, status, "it could not be written: " + ExceptionText.quote(why), why);
+      String reason =
+          why instanceof CheckpointDefect
+              ? String.valueOf(why.getMessage())
+              : "it could not be written: " + ExceptionText.quote(why);
+      fail(waiting, status, reason, why);
       over(Set.of());
     }
   }
@@ -847,12 +876,21 @@ public final class CheckpointScheduler {
   private void over(Set<Reason> left) {
     phase = Phase.IDLE;
     reasons = left;
+    TrialClaim held = claim;
+    if (held != null && held.isHeld()) {
+      applier.queue().inOrder(() -> loop.execute(this::endTurn));
+    }
     space.checkpointEnded();
     progressed.run();
     List<Runnable> waiting = whenEnded;
     whenEnded = List.of();
     waiting.forEach(Runnable::run);
     consider();
+  }
+
+  /** Called when the machines have executed the values that have waited for a trial. */
+  private void endTurn() {
+    Objects.requireNonNull(claim).release();
   }
 
   /** Counts from a checkpoint that the machines are about to load. */

@@ -40,6 +40,9 @@ public final class CheckpointSpace {
 
   private final boolean storesOwnState;
 
+  /** Whether the trial of a checkpoint copies its files once more. Rule C25. */
+  private final boolean loadsSecondMachine;
+
   /** 1 while a task of {@link #dropOld} waits, else 0. */
   private volatile int isDropping;
 
@@ -58,9 +61,11 @@ public final class CheckpointSpace {
       LogCleaner cleaner,
       Executor background,
       boolean storesOwnState,
+      boolean loadsSecondMachine,
       BooleanSupplier isClosed,
       LongSupplier loggedBytes) {
     this.storesOwnState = storesOwnState;
+    this.loadsSecondMachine = loadsSecondMachine;
     this.kept = kept;
     this.inUse = inUse;
     this.cleaner = cleaner;
@@ -136,7 +141,8 @@ public final class CheckpointSpace {
 
   private long roomAfter(long valueBytes) {
     long copied = kept.copiedBytes();
-    return copied + copied / 4 + (long) (growthRate * valueBytes);
+    long once = copied + copied / 4 + (long) (growthRate * valueBytes);
+    return loadsSecondMachine ? 2 * once : once;
   }
 
   /**

@@ -87,15 +87,13 @@ final class CheckpointWriter {
   }
 
   /**
-   * Runs the trials that pause the machines. Thread: apply loop, at the capture.
+   * Begins the trials, and runs those that pause the machines. Thread: apply loop, at the capture.
    *
    * @return false if the checkpoint has failed, so that {@link #start} must not be called
    */
-  boolean reload() {
+  boolean beginTrials() {
     try {
-      if (checks.reloads()) {
-        checks.reload(capture, directory());
-      }
+      checks.begin(capture, this::directory);
       return true;
     } catch (Throwable why) {
       failed(why);

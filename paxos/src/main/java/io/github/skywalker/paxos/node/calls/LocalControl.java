@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.node.calls;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.github.skywalker.api.Catalog;
@@ -11,6 +12,7 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.ReconfigurableGroup;
+import io.github.skywalker.paxos.group.checkpoint.BackupCheckpoints;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.group.checkpoint.LogCleaner;
 import io.github.skywalker.paxos.managed.ManagedNode;
@@ -23,6 +25,7 @@ import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.operations.Row;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Labels;
 import java.util.Comparator;
 import java.util.List;
@@ -36,12 +39,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out the orders for this node, from its own operator or from other nodes. Thread: any. */
-public final class LocalControl implements NodeControl {
+public final class LocalControl implements NodeControl, BackupCheckpoints {
+
+  /** The pause between two looks at a log that a backup waits for. */
+  private static final long LOOK_NANOS = 5_000_000;
+
+  /** A backup waits for the log for at most so many looks. */
+  private static final int MAX_LOOKS = 6000;
 
   private final Node node;
   private final Member self;
   private final Labels labels;
   private final Loops loops;
+  private final Clock clock;
   private final NodePeers peers;
   final BulkMembershipChange bulkChange;
   final ImportSteps imports;
@@ -59,6 +69,7 @@ public final class LocalControl implements NodeControl {
     this.self = node.self();
     this.labels = resources.labels();
     this.loops = resources.loops();
+    this.clock = resources.clock();
     this.peers = peers;
     this.bulkChange =
         new BulkMembershipChange(
@@ -131,15 +142,52 @@ public final class LocalControl implements NodeControl {
               + ": its state is being rebuilt on this node");
     }
     return found.life().view().isWaiting()
-        ? found
-            .failedCommands()
-            .lastForBackup()
-            .thenCompose(upTo ->
-                loops.callSlowTask(() ->
-                    checkpointing
-                        .sending()
-                        .offerWithLog(found.view().founding(), upTo, found::readChosen)))
+        ? found.failedCommands().lastForBackup().thenCompose(upTo -> offerWithLog(found, upTo))
         : checkpointing.checkpoints().take();
+  }
+
+  @Override
+  public CompletableFuture<Long> checkpointForBackup(int group) {
+    return checkpoint(group)
+        .exceptionallyCompose(failure -> {
+          Group found = groups.getUnlessClosed(group);
+          GroupCheckpointing parts = found == null ? null : found.checkpointing();
+          if (found == null
+              || parts == null
+              || !parts.checkpoints().checks().isUntried()
+              || found.life().view().isRebuilding()
+              || found.life().view().isWaiting()) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          long applied = found.applier().appliedUpTo();
+          long newest = parts.checkpoints().newest();
+          return newest >= applied
+              ? completedFuture(newest)
+              : awaitLog(found, applied, MAX_LOOKS).thenCompose(upTo -> offerWithLog(found, upTo));
+        });
+  }
+
+  /** Completes with an instance when the log has it. A machine in memory may execute it earlier. */
+  private CompletableFuture<Long> awaitLog(Group group, long instance, int looks) {
+    return group
+        .lastReadable()
+        .thenCompose(readable -> {
+          if (readable >= instance) {
+            return completedFuture(instance);
+          } else if (looks == 0) {
+            return failed("the log of group " + labels.ofGroup(group.id()) + " is not written");
+          }
+          CompletableFuture<Void> later = new CompletableFuture<>();
+          loops.ofGroup(group.id()).at(clock.nanos() + LOOK_NANOS, () -> later.complete(null));
+          return later.thenCompose(_ -> awaitLog(group, instance, looks - 1));
+        });
+  }
+
+  private CompletableFuture<Long> offerWithLog(Group group, long upTo) {
+    return loops.callSlowTask(() ->
+        requireNonNull(group.checkpointing())
+            .sending()
+            .offerWithLog(group.view().founding(), upTo, group::readChosen));
   }
 
   @Override

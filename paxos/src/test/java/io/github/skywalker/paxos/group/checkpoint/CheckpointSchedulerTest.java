@@ -32,9 +32,7 @@ import io.github.skywalker.paxos.protocol.life.DisputeState;
 import io.github.skywalker.paxos.protocol.life.Life;
 import io.github.skywalker.paxos.protocol.life.Setup;
 import io.github.skywalker.paxos.runtime.BackgroundWork;
-import io.github.skywalker.paxos.runtime.CheckpointTrials;
 import io.github.skywalker.paxos.runtime.GroupContext;
-import io.github.skywalker.paxos.runtime.Heap;
 import io.github.skywalker.storage.MemoryLogStore;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
@@ -147,15 +145,11 @@ final class CheckpointSchedulerTest {
             new NewMachines(1, options),
             cleaner,
             new CheckpointPins(() -> 0),
-            new CheckpointChecks(
-                context,
-                kept,
-                applier,
-                new CheckpointTrials(() -> 0, () -> new Heap(1 << 30, 0)),
-                "",
-                life::view,
-                event -> {}),
+            new CheckpointChecks(context, kept, applier, event -> {}),
             hint,
+            () -> {
+              throw new AssertionError("No trial is long");
+            },
             life::view,
             1);
   }
@@ -359,6 +353,11 @@ final class CheckpointSchedulerTest {
           throw new IllegalStateException("cannot be closed");
         }
       };
+    }
+
+    @Override
+    public boolean needsTrial() {
+      return false; // Trials have their own tests.
     }
 
     @Override

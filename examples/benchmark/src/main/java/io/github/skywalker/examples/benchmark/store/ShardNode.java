@@ -158,6 +158,11 @@ public final class ShardNode {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // The measurement includes no trials.
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) throws IOException {
       writes.clear();
       for (int left = in.readInt(); left > 0; left--) {

@@ -56,6 +56,11 @@ public final class CountingMachine implements QueryMachine, StreamCheckpoint {
   }
 
   @Override
+  public boolean needsTrial() {
+    return false; // The benchmark reads this object, and compares the counts itself.
+  }
+
+  @Override
   public void restoreStream(DataInputStream in) throws IOException {
     digest = Digest.parse(in.readUTF());
   }

@@ -112,6 +112,11 @@ final class ByteTable {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // The measurement includes no trials.
+    }
+
+    @Override
     public void restoreStream(DataInputStream in) throws IOException {
       rows.clear();
       for (int left = in.readInt(); left > 0; left--) {

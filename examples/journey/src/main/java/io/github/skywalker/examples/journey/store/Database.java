@@ -405,6 +405,11 @@ public final class Database implements StateMachine, AutoCloseable {
           }
 
           @Override
+          public boolean needsTrial() {
+            return false; // RocksDatabase links the files of the whole state.
+          }
+
+          @Override
           public void restore(long instance, Path directory) throws IOException {
             replace(() -> {
               if (RocksDatabase.isCheckpoint(directory)) {

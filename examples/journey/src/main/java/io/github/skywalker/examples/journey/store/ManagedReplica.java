@@ -333,6 +333,11 @@ public final class ManagedReplica implements QueryMachine, CloseableMachine {
           }
 
           @Override
+          public boolean needsTrial() {
+            return false; // As for the database.
+          }
+
+          @Override
           public void restore(long instance, Path directory) throws IOException {
             own.restore(instance, directory);
             restartEvents();

@@ -58,6 +58,11 @@ final class KeyValueMachine implements QueryMachine {
           }
 
           @Override
+          public boolean needsTrial() {
+            return false; // Other threads read this object, and the checker compares the states.
+          }
+
+          @Override
           public void restore(long instance, Path directory) throws IOException {
             KeyValueSnapshot file = KeyValueSnapshot.read(directory);
             if (file.digest().instance() > instance) {

@@ -7,7 +7,6 @@ import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.testkit.sim.checks.ReleasedMachines;
 import io.github.skywalker.testkit.sim.world.Agenda;
 import io.github.skywalker.testkit.sim.world.Fabric;
-import io.github.skywalker.testkit.sim.world.Fault;
 import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Script;
@@ -50,45 +49,21 @@ public final class CheckpointBugs {
     mayOccur = allowed;
   }
 
-  /** Whether the machines come from a factory. Only these are tried if they store their state. */
-  public boolean hasFactories() {
-    return swarm.has(Feature.FACTORIES) || (areTried() && swarm.has(Feature.STORED_STATE));
-  }
-
-  /** Whether the machines ask for trials. */
-  boolean areTried() {
+  /** Whether the machines ask for trials. They then have a factory and a digest. */
+  public boolean areTried() {
     return swarm.has(Feature.FACTORIES) || swarm.has(Feature.UNREADABLE_CHECKPOINTS);
   }
 
-  /** Makes some checkpoints of a stored state faulty. On a full disk, these get no trial. */
-  void write(Disk disk, Path directory, boolean hasDigest) throws IOException {
-    if (swarm.has(Feature.STORED_STATE) && !canLackSpace()) {
-      spoil(disk, directory, hasDigest);
-    }
-  }
-
-  private void spoil(Disk disk, Path directory, boolean hasDigest) throws IOException {
+  /** Makes some checkpoints faulty. */
+  void write(Disk disk, Path directory) throws IOException {
     if (swarm.has(Feature.UNREADABLE_CHECKPOINTS)
         && mayOccur.getAsBoolean()
         && random.nextInt(3) == 0) {
-      Defect defect = hasDigest && random.nextBoolean() ? Defect.OTHER_DIGEST : Defect.THROWS;
+      Defect defect = random.nextBoolean() ? Defect.OTHER_DIGEST : Defect.THROWS;
       try (Disk.DiskFile file = disk.open(directory.resolve(FILE))) {
         file.write(ByteBuffer.wrap(defect.name().getBytes(US_ASCII)), 0);
       }
     }
-  }
-
-  /**
-   * Like {@link #tried}, for a state in memory. Such a checkpoint becomes faulty only now, because
-   * the node does not try each one.
-   */
-  Defect reloaded(Disk disk, Path directory, boolean hasDigest) throws IOException {
-    spoil(disk, directory, hasDigest);
-    return tried(disk, directory);
-  }
-
-  private boolean canLackSpace() {
-    return swarm.has(Feature.FULL_DISKS) || swarm.has(Fault.FULL_DISKS);
   }
 
   /** Returns the defect of a checkpoint in a trial. */

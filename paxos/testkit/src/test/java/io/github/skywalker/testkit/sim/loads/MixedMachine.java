@@ -371,8 +371,7 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
   @Override
   public Snapshot capture() throws IOException {
     checkUnspoiled("capture");
-    Optional<Byte> error = digestError.get();
-    capturedError.set(error);
+    capturedError.set(digestError.get());
     Snapshot files = captureSegments();
     List<Snapshot> parts =
         observed == null
@@ -384,7 +383,7 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
         for (Snapshot part : parts) {
           part.writeTo(directory);
         }
-        bugs.write(disk, directory, error.isPresent());
+        bugs.write(disk, directory);
         if (files != null) {
           disk.createDirectories(directory.resolve(SEGMENTS));
           files.writeTo(directory.resolve(SEGMENTS));
@@ -425,7 +424,7 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
       restoreInTrial(instance, directory);
       return;
     } else {
-      CheckpointBugs.Defect defect = bugs.reloaded(disk, directory, digestError.get().isPresent());
+      CheckpointBugs.Defect defect = bugs.tried(disk, directory);
       isSpoiled = defect != CheckpointBugs.Defect.NONE;
       if (defect == CheckpointBugs.Defect.THROWS) {
         throw new IOException("the stream was not finished");

@@ -150,7 +150,7 @@ final class MixedRun {
             GroupOptions.Builder options =
                 limits.apply(group).autoRaiseVersions(releases.risesByItself());
             MixedMachine first = machine(process, group.id());
-            if (checkpointBugs.hasFactories()) {
+            if (checkpointBugs.areTried()) {
               options.machine(factory(first, () -> feeds.machine(host, group.id())));
             } else {
               options.machine(first);
@@ -212,7 +212,10 @@ final class MixedRun {
         disk,
         divergences.mark(host, group),
         value -> Objects.requireNonNull(releases.reference(group).find(value)).hasNoEffects,
-        () -> disputes.digestError(host),
+        () ->
+            disputes
+                .digestError(host)
+                .or(() -> Optional.of((byte) 0).filter(_ -> checkpointBugs.areTried())),
         () -> SEGMENTS.resolve(Integer.toString(++directories)));
   }
 
