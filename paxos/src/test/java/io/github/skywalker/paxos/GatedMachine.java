@@ -105,6 +105,9 @@ final class GatedMachine implements CloseableMachine, QueryMachine, Checkpoint {
 
   @Override
   public Optional<StateDigest> stateDigest() {
+    if (!calls.contains("execute") && !calls.contains("restore")) {
+      return Optional.empty(); // The node asks a new object for its digest while it opens.
+    }
     return Optional.of(
         new StateDigest() {
           @Override

@@ -22,13 +22,13 @@ final class LongDigestTest {
     CompletableFuture<Boolean> begun = new CompletableFuture<>();
     CompletableFuture<Boolean> released = new CompletableFuture<>();
     SecondMachine slow = new SecondMachine();
-    slow.whileDigesting =
-        () -> {
-          begun.complete(true);
-          released.join();
-        };
     try (TestCluster cluster = new TestCluster(directory, 3, 3)) {
       start(cluster, 1, slow);
+      slow.whileDigesting =
+          () -> {
+            begun.complete(true);
+            released.join();
+          };
       start(cluster, 2, new SecondMachine());
       start(cluster, 3, new SecondMachine());
       try {

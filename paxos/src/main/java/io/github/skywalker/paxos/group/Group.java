@@ -146,6 +146,7 @@ public final class Group {
             wiring,
             results);
     applier.skip(skips);
+    resources.machines().sourceOf(options).attach(lane, applier);
     this.survey = new ReplicaSurvey(context, services, status, life, applier, wiring);
     this.reads =
         new GroupReads(

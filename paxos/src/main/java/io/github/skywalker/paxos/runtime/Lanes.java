@@ -127,6 +127,35 @@ public final class Lanes {
       return true;
     }
 
+    /**
+     * Runs a task in another lane, while this idle lane runs none. The task is dropped if this lane
+     * is busy, or if the other one does not begin it in time.
+     */
+    void runWith(Lane other, Duration patience, Runnable task) {
+      synchronized (this) {
+        if (isBusy) {
+          return;
+        }
+        isBusy = true;
+      }
+      active.incrementAndGet();
+      AtomicBoolean isTaken = new AtomicBoolean();
+      node.timers().at(clock.nanos() + patience.toNanos(), () -> resumeAfter(isTaken, () -> {}));
+      other.execute(() -> resumeAfter(isTaken, task));
+    }
+
+    private void resumeAfter(AtomicBoolean isTaken, Runnable task) {
+      if (!isTaken.getAndSet(true)) {
+        try {
+          task.run();
+        } finally {
+          enqueue(new Call(this, () -> {})); // Its end begins the tasks that have waited.
+          Worker worker = current;
+          worker.loop.execute(worker);
+        }
+      }
+    }
+
     /** Completes when the tasks have returned that {@link Lanes#overtake} has passed. */
     public CompletableFuture<?> overtaken() {
       return overtaken;

@@ -1,11 +1,13 @@
 package io.github.skywalker.paxos.runtime;
 
 import com.google.common.collect.MapMaker;
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.CloseableMachine;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.MachineScope;
 import io.github.skywalker.api.MachineSupplier;
 import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.MachineSource;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Labels;
@@ -37,9 +39,9 @@ public final class ReplicaMachines implements MachineSource {
 
   /** Follows the name of a machine for which {@link #hasForeignState} holds. */
   public static final String SHARED_STATE =
-      " is new, but has the state of another machine. The machines of a factory must not share"
-          + " their state, for example in a static field or an injected map. Let each one create"
-          + " its own collections";
+      " is new, but has the state of another machine. Machines must not share their state, for"
+          + " example in a static field or an injected map. Let each one create its own"
+          + " collections";
 
   /**
    * A replica, across the restarts of its node.
@@ -72,6 +74,9 @@ public final class ReplicaMachines implements MachineSource {
   /** The ids of the machines that have had a state. Thread: apply loop. */
   private List<Integer> checked = List.of();
 
+  /** Null until {@link #attach}, and if no object can share its state. */
+  private volatile SharedStates.@Nullable Runner runner;
+
   ReplicaMachines(
       GroupOptions options, MachineLife life, Object node, SharedStates sharing, Labels labels) {
     this.options = options;
@@ -80,6 +85,19 @@ public final class ReplicaMachines implements MachineSource {
     this.sharing = sharing;
     this.labels = labels;
     this.present = options.machines();
+  }
+
+  /** Names the parts that call the machines. Call it before {@link #begin}. */
+  public void attach(Lanes.Lane lane, Applier applier) {
+    runner = ownObjects().findAny().isPresent() ? new SharedStates.Runner(lane, applier) : null;
+  }
+
+  /** Returns the objects of the program whose state in memory must belong to this replica alone. */
+  private Stream<StateMachine> ownObjects() {
+    return options.machines().stream()
+        .filter(each -> options.supplierOf(each.machineId()).isEmpty() && !each.storesOwnState())
+        .filter(each -> each.machineScope() == MachineScope.REPLICA)
+        .filter(_ -> options.id() != Catalog.GROUP && !NoMachine.isIn(options));
   }
 
   MachineLife life() {
@@ -216,6 +234,14 @@ public final class ReplicaMachines implements MachineSource {
                   + " with StateMachine.machineScope");
         }
         note(machine, true, last != null && last.hasState());
+        checked = last != null && last.hasState() ? with(checked, machine.machineId()) : checked;
+      }
+    }
+    SharedStates.Runner own = runner;
+    for (StateMachine machine : ownObjects().toList()) {
+      if (own != null && !checked.contains(machine.machineId())) {
+        sharing.opened(
+            machine, own, () -> own.applier().refuseState(nameOf(machine) + SHARED_STATE));
       }
     }
   }
@@ -286,7 +312,7 @@ public final class ReplicaMachines implements MachineSource {
   public void used(int machine) {
     if (!checked.contains(machine)) { // Another group may have executed since the start.
       for (StateMachine each : present()) {
-        if (each.machineId() == machine && sharesState(each, true, false)) {
+        if (each.machineId() == machine && (sharesState(each, true, false) || hasChanged(each))) {
           throw new IllegalStateException(nameOf(each) + SHARED_STATE);
         }
       }
@@ -300,6 +326,13 @@ public final class ReplicaMachines implements MachineSource {
     objects().filter(each -> each.machineId() == machine).forEach(each -> change(each, true));
   }
 
+  private boolean hasChanged(StateMachine machine) {
+    SharedStates.Runner own = runner;
+    return own != null
+        && ownObjects().anyMatch(each -> each.machineId() == machine.machineId())
+        && sharing.hasChanged(machine, own);
+  }
+
   private static List<Integer> with(List<Integer> ids, int id) {
     return ids.isEmpty() && USUAL.contains(id) ? USUAL : SmallLists.with(ids, id);
   }
@@ -307,6 +340,7 @@ public final class ReplicaMachines implements MachineSource {
   /** Notes that the replica uses its machines no more. */
   void end() {
     objects().forEach(each -> change(each, false));
+    ownObjects().forEach(sharing::ended);
   }
 
   @Override
