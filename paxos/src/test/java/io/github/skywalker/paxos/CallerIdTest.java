@@ -113,10 +113,22 @@ final class CallerIdTest {
         IntStream.rangeClosed(1, 3).forEach(number -> assertOutput(number, server.group("orders")));
       }
       assertEquals(Status.CONFLICT, remote.propose(bytes("other"), call("app", 1)).join().status());
+      assertEquals("pay1,pay2,pay3", ManagedCluster.text(remote.query(new byte[0]).join()));
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void aRepetitionAfterTenMinutesIsRefused(@TempDir Path directory) throws IOException {
+    try (ManagedCluster cluster = new ManagedCluster(directory, 3).startFirst(3);
+        VirtualClient client = VirtualClient.connect(cluster.address(0))) {
+      var _ = cluster.node(0).group("orders").create(ManagedCluster.TYPE, 3).join();
+      GroupHandle remote = client.handle("orders");
+      assertOutput(1, remote);
 
       VirtualBed.pass(Duration.ofMinutes(11));
-      assertEquals(Status.TIMEOUT, remote.call(bytes("pay3"), call("app", 3)).join().status());
-      assertEquals("pay1,pay2,pay3", ManagedCluster.text(remote.query(new byte[0]).join()));
+      assertEquals(Status.TIMEOUT, remote.call(bytes("pay1"), call("app", 1)).join().status());
+      assertOutput(2, remote);
     }
   }
 
