@@ -181,27 +181,18 @@ final class LongMovesTest {
   }
 
   @Test
-  void aClosingNodeGivesUpIfItsTargetsFailAgainAndAgain() throws IOException {
+  void aClosingNodeOutlastsTargetsThatFailAgainAndAgain() throws IOException {
+    cluster.stateBytes = 4 << 20;
     int owner = startWithOneEphemeralReplica();
-    long endsAt = now() + LIMIT.toNanos(); // A wrong close ends too.
+    Duration failing = Duration.ofMinutes(5);
+    long endsAt = now() + failing.toNanos();
     cluster.nodes.worlds.get(owner).loses =
         message -> message.getPiece().getOffset() > (2 << 20) && now() < endsAt;
 
     Duration time = closeOwner(owner);
 
-    assertTrue(time.compareTo(Duration.ofMinutes(2)) < 0, time.toString());
-  }
-
-  @Test
-  void aClosingNodeGivesUpOneTimeoutAfterTheCopyHasStalled() throws IOException {
-    int owner = startWithOneEphemeralReplica();
-    Duration working = Duration.ofMinutes(2);
-    long stallsAt = now() + working.toNanos();
-    cluster.nodes.worlds.get(owner).loses = message -> message.hasPiece() && now() > stallsAt;
-
-    long seconds = closeOwner(owner).minus(working).toSeconds();
-
-    assertTrue(seconds >= 10 && seconds <= 20, seconds + " s");
+    assertTrue(time.compareTo(failing) > 0, time.toString());
+    cluster.assertHasAllWrites(members((owner + 1) % 3).get(0));
   }
 
   @Test
