@@ -238,7 +238,12 @@ public final class LocalReplicas {
           id,
           "Removing the replica of the former group",
           () -> removal.delete(id, state.copiedFrom(id)));
-    } else if (row != null && group != null && group.versions().isTooOld() && isReplaced(row)) {
+    } else if (row != null
+        && group != null
+        && hasEnded(id)
+        && group.versions().isTooOld()
+        && isReplaced(row)) {
+      // Until its machines reach the version, a replica learns its removal like any other.
       tasks.runIf(
           id,
           "Removing the replica that is too old",

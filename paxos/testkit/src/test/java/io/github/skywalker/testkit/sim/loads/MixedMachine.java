@@ -235,8 +235,13 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
       return Optional.empty();
     }
     byte state = isTrial ? triedState : (byte) (isSpoiled ? 2 : mark.isWrong() ? 1 : 0);
-    return (isTrial ? Objects.requireNonNull(capturedError.get()) : digestError.get())
+    return (isTrial ? Objects.requireNonNull(capturedError.get()) : presentError())
         .map(error -> () -> new byte[] {state, error});
+  }
+
+  /** The fault begins with the first state. An earlier change would stop the replica (Rule H19). */
+  private Optional<Byte> presentError() {
+    return digestError.get().map(error -> executedUpTo == 0 ? 0 : error);
   }
 
   @Override
@@ -371,7 +376,7 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
   @Override
   public Snapshot capture() throws IOException {
     checkUnspoiled("capture");
-    capturedError.set(digestError.get());
+    capturedError.set(presentError());
     Snapshot files = captureSegments();
     List<Snapshot> parts =
         observed == null
