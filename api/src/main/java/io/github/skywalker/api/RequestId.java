@@ -58,8 +58,8 @@ public record RequestId(long millis, long random) implements Comparable<RequestI
    * further ones get {@link Status#OVERLOADED}.
    *
    * <p>After a million callers, a group keeps one highest number for the oldest of them together,
-   * and an unknown caller must exceed it. If a group can get so many, let each caller begin its
-   * count at the time in microseconds.
+   * and an unknown caller must exceed it. If a group can get so many, let no number be lower than
+   * the time of its call in microseconds.
    *
    * @param caller identifies the process that counts the calls. It must change when the count
    *     begins again. The id contains 61 bits of its SHA-256.

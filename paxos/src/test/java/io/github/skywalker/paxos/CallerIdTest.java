@@ -127,7 +127,9 @@ final class CallerIdTest {
       assertOutput(1, remote);
 
       VirtualBed.pass(Duration.ofMinutes(11));
-      assertEquals(Status.TIMEOUT, remote.call(bytes("pay1"), call("app", 1)).join().status());
+      ProposeResult late = remote.call(bytes("pay1"), call("app", 1)).join();
+      assertEquals(Status.TIMEOUT, late.status());
+      assertTrue(late.detail().contains("needs a higher number"), late::toString);
       assertOutput(2, remote);
     }
   }

@@ -96,7 +96,7 @@ final class Call implements ProposeCallback {
       pause();
       return;
     }
-    boolean isTooOld = outcome.equals(Proposal.TOO_OLD);
+    boolean isTooOld = outcome.equals(Replies.TOO_OLD);
     if ((isTooOld || outcome.equals(Proposal.AHEAD)) && ownsId && !mayBeExecuted) {
       // The clock is wrong, or the group is busy. No attempt was executed, so a new id is safe.
       last = isTooOld ? OUTDATED : outcome;
@@ -122,7 +122,7 @@ final class Call implements ProposeCallback {
   private static boolean mayPass(ProposeResult outcome) {
     return switch (outcome.status()) {
       case OVERLOADED -> true;
-      case TIMEOUT -> !outcome.equals(Proposal.TOO_OLD);
+      case TIMEOUT -> !outcome.equals(Replies.TOO_OLD);
       case CANCELLED -> !outcome.equals(Proposal.SKIPPED) && !outcome.equals(Session.UNWANTED);
       case OK,
           NOT_MASTER,

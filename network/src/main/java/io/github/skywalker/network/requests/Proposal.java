@@ -19,13 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A proposal from the call of the user until its sequence number is used up. */
 final class Proposal implements Runnable {
-  /** The result of a proposal that is not executed, because its request id is too old. Rule E9. */
-  static final ProposeResult TOO_OLD =
-      ProposeResult.of(
-          Status.TIMEOUT,
-          "the request is too old to be executed, and it is unknown whether an earlier attempt"
-              + " was");
-
   /** The result of a proposal whose request id is ahead of the time of the group. Rule E9. */
   static final ProposeResult AHEAD =
       ProposeResult.of(
@@ -176,7 +169,7 @@ final class Proposal implements Runnable {
               ? withoutOutput(0)
               : ProposeResult.of(
                   Status.TIMEOUT, "the group no longer knows whether it has executed the proposal");
-      default -> TOO_OLD;
+      default -> Replies.TOO_OLD;
     };
   }
 

@@ -29,6 +29,14 @@ public final class Replies {
           "the group has had 100,000 callers in the last 10 minutes, and this caller is new. Repeat"
               + " the call later, and let each caller keep its id for all its calls");
 
+  /** The result of a proposal whose request id the group may have forgotten. Rules E9, E20. */
+  public static final ProposeResult TOO_OLD =
+      ProposeResult.of(
+          Status.TIMEOUT,
+          "the request is too old to be executed, and it is unknown whether an earlier attempt"
+              + " was. Further attempts with this id get the same answer. A new call with"
+              + " RequestId.ofCaller needs a higher number, such as the time in microseconds");
+
   private Replies() {}
 
   /** Begins the reply to a request. */

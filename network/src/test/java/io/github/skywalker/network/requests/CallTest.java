@@ -145,7 +145,7 @@ class CallTest {
   @Test
   void aGroupThatRefusesItsOwnTimeGetsAnIdWithoutOne() {
     CompletableFuture<ProposeResult> call = call();
-    List.of(Proposal.TOO_OLD, Proposal.TOO_OLD, DONE).forEach(this::end);
+    List.of(Replies.TOO_OLD, Replies.TOO_OLD, DONE).forEach(this::end);
     assertEquals(DONE, call.getNow(null));
     assertEquals(
         List.of(true, true, false),
@@ -155,23 +155,23 @@ class CallTest {
   @Test
   void anOutdatedIdIsReplacedOnlyIfNoAttemptCanHaveBeenExecuted() {
     CompletableFuture<ProposeResult> call = call();
-    end(Proposal.TOO_OLD);
+    end(Replies.TOO_OLD);
     assertNotEquals(attempts.get(0).options.requestId(), newest().options.requestId());
     end(Status.TIMEOUT);
-    end(Proposal.TOO_OLD);
-    assertEquals(Proposal.TOO_OLD, call.getNow(null));
+    end(Replies.TOO_OLD);
+    assertEquals(Replies.TOO_OLD, call.getNow(null));
     assertEquals(2, distinctIds());
 
     ProposeOptions ofCaller = ProposeOptions.DEFAULT.withRequestId(new RequestId(1, 1));
     call = calls.begin(group, new byte[1], ofCaller, null);
-    end(Proposal.TOO_OLD);
-    assertEquals(Proposal.TOO_OLD, call.getNow(null));
+    end(Replies.TOO_OLD);
+    assertEquals(Replies.TOO_OLD, call.getNow(null));
   }
 
   @Test
   void aLostOutputIsAskedForOnceAndTheCallStaysExecuted() {
     for (ProposeResult second :
-        List.of(DONE, WITHOUT_OUTPUT, Proposal.TOO_OLD, ProposeResult.of(Status.HALTED, ""))) {
+        List.of(DONE, WITHOUT_OUTPUT, Replies.TOO_OLD, ProposeResult.of(Status.HALTED, ""))) {
       CompletableFuture<ProposeResult> call = call();
       end(WITHOUT_OUTPUT);
       end(second);

@@ -181,11 +181,7 @@ final class MachineResults implements ApplyListener {
               "the time of the request id lies in the future: set the clock of the client. If it is"
                   + " right, the time of the group is behind: check the clocks of the nodes");
       case TOO_MANY_CALLERS -> Replies.TOO_MANY_CALLERS;
-      case TOO_OLD ->
-          ProposeResult.of(
-              Status.TIMEOUT,
-              "the request is too old to be executed, and it is unknown whether an earlier attempt"
-                  + " was. Further attempts with this id get the same answer");
+      case TOO_OLD -> Replies.TOO_OLD;
     };
   }
 
