@@ -47,6 +47,9 @@ public interface FeedListener {
    * Default: throws a {@link FeedException} with {@code HISTORY_CHANGED}, which ends this
    * subscription. The next one continues in either case.
    *
+   * <p>If a policy lets the client follow only some groups, the call comes at each later start too,
+   * and that exception ends nothing.
+   *
    * @param present the names of the groups that exist
    */
   default void onUnknownDeletions(Set<String> present) throws Exception {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ClientPolicy;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Feed;
 import io.github.skywalker.api.FeedEvent;
@@ -19,6 +20,7 @@ import io.github.skywalker.api.FeedStatus;
 import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.api.Feeds;
 import io.github.skywalker.api.GroupFeed;
+import io.github.skywalker.api.PrefixPolicy;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.virtual.VirtualBed;
@@ -241,6 +243,22 @@ final class ConsumerTest {
     catchUp(cluster.ofType(), reloader);
     assertEquals(Map.of("a", Reason.HISTORY_CHANGED), reloader.errors);
     catchUp(cluster.ofType(), new Indexer()); // It is told only once.
+  }
+
+  @Test
+  @Tag("extended")
+  void aConsumerThatMayFollowOnlySomeGroupsLearnsWhichOnesARestoreHasKept() throws Exception {
+    cluster.close();
+    ClientPolicy policy = PrefixPolicy.builder().grantAll("", "own/").build();
+    cluster = new TallyCluster(directory.resolve("tenants"), nodes -> nodes.clientPolicy(policy));
+    cluster.create("own/kept", "saved");
+    cluster.backUp();
+    cluster.create("own/gone", "lost");
+    catchUp(cluster.ofType(), new Indexer());
+    cluster.restore();
+
+    catchUp(cluster.ofType(), new Reloader("own/kept"));
+    catchUp(cluster.ofType(), new Indexer()); // The repeated notice ends no subscription.
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.github.skywalker.api.Feed;
 import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.api.GroupFeed;
+import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.VirtualClient;
 import io.github.skywalker.paxos.backup.ClusterBackup;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Three nodes with groups of {@link TallyMachine}, a client, and the counts that it has caused. */
@@ -41,11 +43,16 @@ final class TallyCluster implements AutoCloseable {
   final VirtualClient client;
 
   TallyCluster(Path directory) throws IOException {
+    this(directory, options -> options);
+  }
+
+  TallyCluster(Path directory, UnaryOperator<ManagedOptions.Builder> options) throws IOException {
     this.directory = directory;
     nodes = new ManagedCluster(directory, 3);
     nodes.managedOptions =
         managed ->
-            managed
+            options
+                .apply(managed)
                 .clientsMaySubscribe(true)
                 .groupType(EchoMachine.TYPE, group -> group.machine(new EchoMachine()))
                 .groupType(

@@ -114,6 +114,8 @@ final class NamedConsumer {
             tell(missed, () -> tellDeletions(listing, isFirst, then));
           } else if (missed.getHasUnknownDeletions()) {
             tellUnknown(listing, isFirst, then);
+          } else if (isFirst && missed.getMayHaveNamesake()) {
+            remind(listing, then);
           } else {
             then.run();
           }
@@ -134,8 +136,7 @@ final class NamedConsumer {
   private void tellUnknown(FeedAnswer listing, boolean isFirst, Runnable then) {
     ConsumerChange.Told.Builder told =
         ConsumerChange.Told.newBuilder().setType(reader.selection.type());
-    Set<String> present = new TreeSet<>();
-    listing.getGroupsList().forEach(group -> present.add(group.getName()));
+    Set<String> present = namesIn(listing);
     reader.queue.add(() -> {
       try {
         if (isFirst) {
@@ -146,6 +147,30 @@ final class NamedConsumer {
         reader.onLoop(() -> note(told, () -> reader.fail(end)));
       }
     });
+  }
+
+  /**
+   * The catalog does not store whether it has told a consumer that follows only some groups. So
+   * that one is told at each start, and the error of a default listener must not end each of them.
+   */
+  private void remind(FeedAnswer listing, Runnable then) {
+    Set<String> present = namesIn(listing);
+    reader.queue.add(() -> {
+      try {
+        reader.queue.listener.onUnknownDeletions(present);
+      } catch (FeedException end) {
+        if (end.reason() != Reason.HISTORY_CHANGED) {
+          throw end;
+        }
+      }
+      reader.onLoop(then);
+    });
+  }
+
+  private static Set<String> namesIn(FeedAnswer listing) {
+    Set<String> names = new TreeSet<>();
+    listing.getGroupsList().forEach(group -> names.add(group.getName()));
+    return names;
   }
 
   private void note(ConsumerChange.Told.Builder told, Runnable then) {

@@ -85,6 +85,11 @@ public final class CatalogConsumers {
     return restores > 0;
   }
 
+  /** Whether {@link #untoldTo} may lack any former group. */
+  public boolean mayLackDeletions() {
+    return isRestored() || !dropped.isEmpty();
+  }
+
   /** Whether {@link #untoldTo} may lack a former group with this name. */
   public boolean mayHaveDropped(String group, String consumer) {
     return dropped.mayContain(group, consumer);

@@ -39,6 +39,10 @@ final class DroppedDeletions {
     bitsOf(group, consumer).forEach(bits::set);
   }
 
+  synchronized boolean isEmpty() {
+    return bits.isEmpty();
+  }
+
   synchronized boolean mayContain(String group, String consumer) {
     return !bits.isEmpty() && bitsOf(group, consumer).allMatch(bits::get);
   }

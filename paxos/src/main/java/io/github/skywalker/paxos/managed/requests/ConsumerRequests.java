@@ -104,6 +104,7 @@ record ConsumerRequests(ClusterView view, ClientRights rights) {
         .forEach(group -> answer.addGroupsBuilder().setId(group.getId()).setName(group.getName()));
     TypeConsumer consumer = consumers().find(type, name);
     return answer
+        .setMayHaveNamesake(!followsAll && consumers().mayLackDeletions())
         .setHasUnknownDeletions(
             followsAll
                 && (consumer == null
