@@ -40,6 +40,9 @@ public final class BuiltInState {
     SKIP
   }
 
+  /** The bit of the {@link #tokenBase} that marks a group which began with a former state. */
+  public static final long IS_COPY = 1;
+
   private static final List<Verdict> EXECUTE_ONE = Collections.nCopies(1, Verdict.EXECUTE);
 
   private final OriginTable origins = new OriginTable();

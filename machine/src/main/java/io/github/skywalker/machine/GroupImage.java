@@ -92,6 +92,21 @@ public record GroupImage(
         instance, founding, founding, null, Ballot.ZERO, new TreeMap<>(), time, versions, 0, false);
   }
 
+  /** Returns the state with which a copy of this group begins. */
+  public GroupImage copyFor(Membership founders, long base) {
+    return new GroupImage(
+        instance,
+        founders,
+        founders,
+        null,
+        Ballot.ZERO,
+        new TreeMap<>(),
+        time,
+        versions,
+        base,
+        false);
+  }
+
   /** Encodes the state for {@link #decode}. Equal states have equal bytes. */
   public byte[] encode() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -4,6 +4,7 @@ import static io.github.skywalker.paxos.TestCluster.bytes;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.github.skywalker.api.FeedEvent;
 import io.github.skywalker.api.FeedException.Reason;
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.FeedSubscription;
@@ -20,12 +21,13 @@ import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The named consumers of a static group that is restored. Rule O12. */
+/** The named consumers of a static group that is new or restored. Rule O12. */
 @NullMarked
 @VirtualTime
 final class StaticConsumerTest {
@@ -67,10 +69,26 @@ final class StaticConsumerTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  void aNewConsumerOfANewGroupBeginsAtTheFirstEvent(boolean hasMaster, @TempDir Path directory)
+      throws Exception {
+    usesMaster = hasMaster;
+    try (Node node = start(directory, "first")) {
+      assertEquals(Status.OK, node.propose(0, bytes("key")).join().status());
+      CompletableFuture<FeedEvent> first = TestBed.future();
+      try (FeedSubscription subscription =
+          node.feeds().group(0).forConsumer("new").listen(first::complete)) {
+        subscription.started().get(30, SECONDS);
+        assertEquals("key", ManagedCluster.text(first.get(30, SECONDS).key()));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
   void eachConsumerLearnsOfEachRestore(boolean hasMaster, @TempDir Path directory)
       throws Exception {
     usesMaster = hasMaster;
-    List<String> consumers = hasMaster ? List.of("older", "younger") : List.of("older");
+    List<String> consumers = List.of("older", "younger");
     Path backup = directory.resolve("backup");
     try (Node node = start(directory, "first")) {
       consume(node, "older");

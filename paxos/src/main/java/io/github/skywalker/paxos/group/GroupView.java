@@ -174,9 +174,14 @@ public final class GroupView {
     return master().map(own -> new Master(own.member(), tokenBase + own.version()));
   }
 
-  /** Differs after each restore, recovery and import, from the first master on; otherwise 0. */
+  /** Differs after each restore, recovery and import, from the first master on. */
   public long tokenBase() {
     return tokenBase;
+  }
+
+  /** Whether the group began with a restore, a recovery or an import. Rule O12. */
+  public boolean isCopy() {
+    return (tokenBase & BuiltInState.IS_COPY) != 0;
   }
 
   /** Returns the instance of the master entry that has a fencing token. */

@@ -433,7 +433,8 @@ public final class ManagedRegistry implements HostedGroups {
             resources.world().disk(),
             resources.options().dataDirectory(),
             resources.storage().log(),
-            log);
+            log,
+            0);
     return erase(group, List.of())
         .thenCompose(nothing ->
             call(

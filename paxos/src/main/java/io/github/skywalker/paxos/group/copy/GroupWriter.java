@@ -54,17 +54,25 @@ public final class GroupWriter {
   private final Path dataDirectory;
   private final LogStore log;
   private final Appender appender;
+  private final long tokenBase;
 
   /** The records that are not appended to the log yet, and their size. */
   private final List<LogRecord> records = new ArrayList<>();
 
   private long recordBytes;
 
-  public GroupWriter(Disk disk, Path dataDirectory, LogStore log, Appender appender) {
+  /**
+   * Creates a writer.
+   *
+   * @param tokenBase is stored in each copied checkpoint, and must be 0 before format 9
+   */
+  public GroupWriter(
+      Disk disk, Path dataDirectory, LogStore log, Appender appender, long tokenBase) {
     this.disk = disk;
     this.dataDirectory = dataDirectory;
     this.log = log;
     this.appender = appender;
+    this.tokenBase = tokenBase;
   }
 
   /** Creates the log of a new data directory, writes groups, and syncs the log. */
@@ -85,7 +93,8 @@ public final class GroupWriter {
             background,
             new MemoryIndex(),
             Progress.silent())) {
-      GroupWriter writer = new GroupWriter(disk, directory, journal, journal::append);
+      GroupWriter writer =
+          new GroupWriter(disk, directory, journal, journal::append, BuiltInState.IS_COPY);
       groups.writeTo(writer);
       writer.flush();
       journal.sync();
@@ -141,10 +150,7 @@ public final class GroupWriter {
       from.place().copy(from.manifest().instance(), item, disk, directory.resolve(item.name()));
       copied += item.size();
     }
-    GroupImage former = from.image();
-    into.seal(
-        instance,
-        GroupImage.ofFounders(instance, founding, former.time(), former.versions()).encode());
+    into.seal(instance, from.image().copyFor(founding, tokenBase).encode());
   }
 
   /**

@@ -103,8 +103,9 @@ public final class StaticFeeds implements Destinations<Integer>, Requester {
             throw GroupCalls.notActive(group);
           }
           long history = hasMaster ? view.tokenBase() : historyWithoutMaster(group, cluster);
-          boolean isComparable = hasMaster || (history != 0 && stored.getHistory() != 0);
-          return call.hasRegister() && isComparable && stored.getHistory() != history
+          boolean isChanged =
+              stored.getHistory() == 0 ? view.isCopy() : stored.getHistory() != history;
+          return call.hasRegister() && isChanged
               ? GroupCalls.historyChanged("restored, recovered or imported")
               : GroupCalls.serve(group, call, history);
         });

@@ -393,7 +393,8 @@ final class Proposer {
   private Phase2 begin(Phase1 completed, long now) {
     time.begin();
     long delay = lease.delayNanos(now);
-    long tokenBase = state.master() == null && options.raisesTokens() ? time.tokenBase() : 0;
+    long mark = state.executedUpTo() > 0 ? BuiltInState.IS_COPY : 0;
+    long tokenBase = state.master() == null && options.raisesTokens() ? time.tokenBase() | mark : 0;
     Value masterEntry =
         options.election()
             ? Value.mastership(new Value.Mastership(self, options.leaseNanos(), ballot, tokenBase))
