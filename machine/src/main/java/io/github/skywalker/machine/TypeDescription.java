@@ -32,12 +32,13 @@ public record TypeDescription(String compressed) {
     return ofBytes(bytes.toByteArray());
   }
 
-  /** Thousands of groups have the same description, and share its string. */
-  static TypeDescription ofBytes(byte[] compressed) {
+  /** Takes a result of {@link #bytes}. Thousands of groups with equal ones share a string. */
+  public static TypeDescription ofBytes(byte[] compressed) {
     return new TypeDescription(new String(compressed, ISO_8859_1).intern());
   }
 
-  byte[] bytes() {
+  /** Returns the compressed text. */
+  public byte[] bytes() {
     return compressed.getBytes(ISO_8859_1);
   }
 

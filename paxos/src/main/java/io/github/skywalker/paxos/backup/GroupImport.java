@@ -176,8 +176,19 @@ public final class GroupImport {
 
   private static ImportStep.Builder withGroups(
       ImportStep whole, Kind kind, List<ImportedState> states) {
-    List<ImportedGroup> groups = states.stream().map(ImportedState::describe).toList();
-    return whole.toBuilder().setKind(kind).addAllGroups(groups);
+    ImportStep.Builder step = whole.toBuilder().setKind(kind);
+    var first = states.getFirst().describe().getState().getDescriptionsMap();
+    for (ImportedState state : states) {
+      ImportedGroup.Builder group = state.describe().toBuilder();
+      // A copy for each of 1,024 shards would not fit into a command of the catalog.
+      if (step.getGroupsCount() > 0
+          && !first.isEmpty()
+          && first.equals(group.getState().getDescriptionsMap())) {
+        group.setHasFirstDescriptions(true).getStateBuilder().clearDescriptions();
+      }
+      step.addGroups(group);
+    }
+    return step;
   }
 
   /** Copies and tries all states. */

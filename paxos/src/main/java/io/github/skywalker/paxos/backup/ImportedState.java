@@ -139,7 +139,7 @@ final class ImportedState {
     return membersThat(answer -> !answer.getHasBegun());
   }
 
-  /** Lets the members try the state, and notes the versions of their machines. */
+  /** Lets the members try the state, and notes the versions and types of their machines. */
   void load() throws IOException {
     ask(waiting(), step(Kind.LOAD));
     requireMajority();
@@ -149,13 +149,16 @@ final class ImportedState {
             .map(ImportAnswer::getLoaded)
             .distinct()
             .toList();
-    if (loaded.size() > 1) {
+    if (loaded.stream().map(FirstState::getVersionsMap).distinct().count() > 1) {
       throw new IOException(
           "The members of "
               + name()
               + " have machines in different versions. Finish the rollout, and repeat the call");
     }
     state = loaded.isEmpty() ? state : loaded.get(0);
+    if (loaded.size() > 1) { // The group stores a description when its members agree on one.
+      state = state.toBuilder().clearDescriptions().build();
+    }
     List<Integer> dropped =
         members.stream().filter(node -> !membersThat(answer -> true).contains(node)).toList();
     send(dropped, step(Kind.DISCARD)); // A part of the files may fill their disks.

@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: any.
  */
 public final class GroupVersions implements ProposalCheck.VersionCheck {
-  private static final int FORMAT_WITH_TYPES = 9;
+  /** The first format in which a group stores descriptions of types. */
+  public static final int FORMAT_WITH_TYPES = 9;
 
   /**
    * The nodes of the group at one moment.
@@ -74,6 +75,29 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
 
     MachineVersions highest() {
       return supported.values().stream().reduce(MachineVersions::max).orElseThrow();
+    }
+
+    boolean haveEqualTypes() {
+      return Set.copyOf(types.values()).size() == 1;
+    }
+
+    /**
+     * Returns the nodes whose types a new group takes: of those with the lowest versions, the
+     * largest set with equal types. Empty after a tie, because either set may be the unfit one.
+     */
+    List<Integer> withFirstTypes() {
+      MachineVersions lowest = lowest();
+      List<List<Integer>> sets =
+          Maps.filterValues(supported, lowest::covers).keySet().stream()
+              .collect(Collectors.groupingBy(node -> Objects.requireNonNull(types.get(node))))
+              .values()
+              .stream()
+              .sorted(Comparator.comparingInt(set -> -set.size()))
+              .toList();
+      boolean isTie = sets.size() > 1 && sets.get(0).size() == sets.get(1).size();
+      return sets.isEmpty() || isTie || Objects.equals(types.get(sets.get(0).get(0)), 0L)
+          ? List.of()
+          : sets.get(0);
     }
   }
 
@@ -289,13 +313,22 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
 
   /** Adds the descriptions of this node, if all nodes would write the same ones. Rule U9. */
   private MachineVersions described(MachineVersions versions, Nodes nodes) {
-    return describes(nodes) ? types.describe(versions) : versions;
+    return nodes.haveEqualTypes() && storesTypes() ? types.describe(versions) : versions;
   }
 
-  private boolean describes(Nodes nodes) {
-    return types.fingerprint() != 0
-        && storesTypes()
-        && Set.copyOf(nodes.types.values()).size() == 1;
+  /** Returns the nodes that can write the descriptions of a new group. Rule U9. */
+  private List<Integer> firstDescribers(Nodes nodes) {
+    return storesTypes() ? nodes.withFirstTypes() : List.of();
+  }
+
+  /** Returns whether this node describes a new group, whose master may run another release. */
+  public boolean describesDuringRollout() {
+    if (!isNew()) {
+      return false;
+    }
+    Nodes nodes = nodes(status.view());
+    List<Integer> describers = firstDescribers(nodes);
+    return describers.indexOf(self) == 0 && describers.size() < nodes.types.size();
   }
 
   /** Returns why the types of the nodes prevent a raise; null if they do not. */
@@ -331,7 +364,12 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
 
   private @Nullable VersionRaise firstRaise(GroupView view) {
     Nodes nodes = nodes(view);
-    MachineVersions first = described(firstVersions(nodes), nodes);
+    List<Integer> describers = firstDescribers(nodes);
+    if (!describers.isEmpty() && !describers.contains(self)) {
+      return null;
+    }
+    MachineVersions first =
+        describers.isEmpty() ? firstVersions(nodes) : types.describe(firstVersions(nodes));
     return first.isEmpty() || nodes.absent.stream().anyMatch(node -> isComing(node, nodes))
         ? null
         : new VersionRaise(view.membership().version(), first);
@@ -408,7 +446,15 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     }
     GroupView view = status.view();
     return view.versions().isEmpty()
-        && (!expected(view).isNone() || (isNew() && describes(nodes(view))));
+        && (!expected(view).isNone() || expectsDescription(nodes(view)));
+  }
+
+  private boolean expectsDescription(Nodes nodes) {
+    return isNew()
+        ? !firstDescribers(nodes).isEmpty()
+        : lacksDescription()
+            && nodes.haveEqualTypes()
+            && nodes.absent.stream().allMatch(node -> isComing(node, nodes));
   }
 
   /* Explanations. */
@@ -449,6 +495,12 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
             + highest
             + ": "
             + refusal;
+  }
+
+  /** Returns why the group lacks a description of its types; null if it is about to have one. */
+  private @Nullable String whyNotDescribed(GroupView view, Nodes nodes) {
+    String obstacle = lacksDescription() ? obstacle(view, nodes, view.versions()) : null;
+    return obstacle == null ? null : "the group has no description of its types: " + obstacle;
   }
 
   /**
@@ -547,7 +599,10 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   private MachineVersion describe(StateMachine present, GroupView view, Nodes nodes) {
     int machine = present.machineId();
     MachineVersions wanted = MachineVersions.of(Map.of(machine, nodes.highest().get(machine)));
-    String why = view.versions().covers(wanted) ? null : whyNotRising(view, nodes, wanted);
+    String why =
+        view.versions().covers(wanted)
+            ? whyNotDescribed(view, nodes)
+            : whyNotRising(view, nodes, wanted);
     return new MachineVersion(
         machine,
         view.versions().get(machine),

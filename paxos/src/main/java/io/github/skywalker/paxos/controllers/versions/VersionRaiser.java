@@ -79,7 +79,8 @@ public final class VersionRaiser {
         continue;
       }
       group.advanceTypes();
-      VersionRaise raise = isInCharge(group) ? group.versions().possibleRaise() : null;
+      boolean proposes = isInCharge(group) || group.versions().describesDuringRollout();
+      VersionRaise raise = proposes ? group.versions().possibleRaise() : null;
       if (raise != null && raising.add(id)) {
         propose(group, raise, result -> raising.remove(id)); // A later check repeats a failure.
       }

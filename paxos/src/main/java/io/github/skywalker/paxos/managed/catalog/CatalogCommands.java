@@ -235,7 +235,11 @@ public final class CatalogCommands {
           "a node that has got the state takes no replicas any more. Try again");
     }
     for (int i = 0; i < missing.size(); i++) {
-      add(missing.get(i), asked, sites, asked.getImportedCount() > 0 ? asked.getImported(i) : null);
+      add(
+          missing.get(i),
+          asked,
+          sites,
+          asked.getImportedCount() > 0 ? FirstStates.groupAt(asked, i) : null);
     }
     if (asked.getPurpose()
         == Purpose.SHARD) { // The repeated creation of older shards states their purpose.

@@ -25,6 +25,17 @@ public final class FirstStates {
         && group.getFirstState().getFingerprint().equals(state.getFingerprint());
   }
 
+  /** Returns a group of a creation, with the descriptions that it shares with the first one. */
+  static ImportedGroup groupAt(CreateGroup asked, int index) {
+    ImportedGroup.Builder group = asked.getImported(index).toBuilder();
+    if (group.getHasFirstDescriptions()) {
+      group
+          .getStateBuilder()
+          .putAllDescriptions(asked.getImported(0).getState().getDescriptionsMap());
+    }
+    return group.build();
+  }
+
   /** Refuses a creation from states, unless none of its groups exists, or it is a repetition. */
   static Optional<CatalogResult> refusal(
       CatalogState state, CreateGroup asked, List<String> names) {

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.node.imports;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Maps;
 import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
@@ -12,7 +13,9 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MachineVersions;
+import io.github.skywalker.machine.TypeDescription;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.GroupVersions;
 import io.github.skywalker.paxos.managed.CatalogImports;
 import io.github.skywalker.paxos.node.GroupRegistry;
 import io.github.skywalker.paxos.node.imports.ImportDirectory.Note;
@@ -326,9 +329,14 @@ public final class ImportSteps {
       trial.run(type);
     }
     state.markLoaded(trial.loaded());
-    answer
-        .setIsEmpty(trial.isEmpty())
-        .setLoaded(step.getState().toBuilder().clearVersions().putAllVersions(trial.versions()));
+    FirstState.Builder loaded =
+        FirstState.newBuilder()
+            .setFingerprint(step.getState().getFingerprint())
+            .putAllVersions(trial.versions());
+    if (resources.storage().directory().finalizedFormat() >= GroupVersions.FORMAT_WITH_TYPES) {
+      loaded.putAllDescriptions(trial.descriptions());
+    }
+    answer.setIsEmpty(trial.isEmpty()).setLoaded(loaded);
   }
 
   /** Gives a replica the state as if it had received it from another one. Rule G30. */
@@ -343,7 +351,11 @@ public final class ImportSteps {
             Ballot.ZERO,
             new TreeMap<>(),
             0,
-            MachineVersions.of(chosen.getVersionsMap()),
+            new MachineVersions(
+                new TreeMap<>(chosen.getVersionsMap()),
+                Maps.transformValues(
+                    chosen.getDescriptionsMap(),
+                    bytes -> TypeDescription.ofBytes(bytes.toByteArray()))),
             0,
             false);
     return CompletableFuture.runAsync(

@@ -9,6 +9,7 @@ import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.MachineScope;
 import io.github.skywalker.api.MachineSupplier;
 import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.machine.TypeDescription;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.copy.StateFiles;
 import io.github.skywalker.paxos.runtime.MachineLife;
@@ -57,6 +58,7 @@ final class StateTrial {
   private final StagedState state;
   private final List<Item> files;
   private final Map<Integer, Integer> versions = new TreeMap<>();
+  private final Map<Integer, ByteString> descriptions = new TreeMap<>();
   private final LoadedFiles.Builder loaded = LoadedFiles.newBuilder();
   private boolean isEmpty = true;
 
@@ -80,6 +82,11 @@ final class StateTrial {
   /** The versions of the machines that have loaded the state. */
   Map<Integer, Integer> versions() {
     return versions;
+  }
+
+  /** The compressed descriptions of the types of these machines. */
+  Map<Integer, ByteString> descriptions() {
+    return descriptions;
   }
 
   /** Whether each machine is known to have found nothing in the files. */
@@ -275,6 +282,11 @@ final class StateTrial {
               && newCheckpoint.equals(StatePrint.ofCheckpoint(checkpoint, state));
     }
     versions.put(machine.machineId(), machine.version());
+    machine
+        .machineTypes()
+        .map(types -> TypeDescription.of(types.describe(machine.version())))
+        .ifPresent(
+            text -> descriptions.put(machine.machineId(), ByteString.copyFrom(text.bytes())));
   }
 
   /** A capture may copy the state. */
