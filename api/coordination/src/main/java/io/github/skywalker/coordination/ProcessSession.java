@@ -83,8 +83,8 @@ final class ProcessSession {
   /** The lease, or the longest one of the group if that is shorter; 0 before it is known. */
   private long grantedNanos;
 
-  /** The first stamp of the lease in the group; 0 before the first renewal. */
-  private long firstStamp;
+  /** The first stamp of the lease in the group; 0 before the first renewal. Thread: any. */
+  private volatile long firstStamp;
 
   /** The last failure since the last renewal; empty if there was none. Thread: any. */
   private volatile String problem = "";
@@ -263,7 +263,13 @@ final class ProcessSession {
   /** Returns the end of a message about a call that has timed out. Thread: any. */
   String explanation() {
     String last = problem;
-    return last.isEmpty() ? "" : ". The group " + link.group().name() + " is not usable: " + last;
+    if (!last.isEmpty()) {
+      return ". The group " + link.group().name() + " is not usable: " + last;
+    }
+    return firstStamp != 0
+        ? ""
+        : ". This process has no lease yet. A new group grants none in its first seconds, so wait"
+            + " for Coordination.ready";
   }
 
   private void open() {

@@ -89,6 +89,16 @@ class NewHistoryTest extends ThreeNodes {
     takeOver(former, onNode("b"));
   }
 
+  @Test
+  void aLockThatTimesOutDuringTheWaitNamesTheRemedy() throws IOException {
+    foundWithDefaults(4);
+    Coordination a = onNode("a").coordination;
+    Throwable early = await(a.lockAsync("lock", Duration.ofSeconds(5)).handle((_, why) -> why));
+    assertTrue(early.toString().contains("Coordination.ready"), early::toString);
+    await(a.ready());
+    await(a.lockAsync("lock", Duration.ofSeconds(5)));
+  }
+
   private void foundWithDefaults(int clients) throws IOException {
     stopCluster();
     maxClients = clients;
