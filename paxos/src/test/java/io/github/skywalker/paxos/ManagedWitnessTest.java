@@ -12,6 +12,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.api.StopCheck;
 import io.github.skywalker.client.VirtualClient;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
@@ -76,6 +77,20 @@ final class ManagedWitnessTest {
     assertEquals(
         "without 0,without 1",
         text(cluster.node(WITNESS).query(group, new byte[0], ReadConsistency.LINEARIZABLE).join()));
+  }
+
+  /** It has the state of the catalog, but gets no digests of the full members. Rule I10. */
+  @Test
+  void aWitnessMayStopWithoutAComparison() throws IOException {
+    cluster.witnesses = Set.of(WITNESS);
+    cluster.startFirst(3);
+    cluster.catalog(0).createGroup("list", TYPE, 3).join();
+    cluster.awaitSettled(WITNESS, each -> each.group("list").isPresent());
+
+    Wait.seconds(10)
+        .until(
+            () -> cluster.node(WITNESS).control().checkStop(cluster.id(WITNESS)).join(),
+            StopCheck::isSafe);
   }
 
   @Test

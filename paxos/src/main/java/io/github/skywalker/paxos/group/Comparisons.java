@@ -265,8 +265,11 @@ public final class Comparisons {
     return peers.facts().find(node, id());
   }
 
+  /** A witness has the state of the catalog, but serves nothing from it, and gets no digests. */
   private List<Integer> otherMembers() {
-    return status.roles().fullExcept(context.node());
+    return peers.grants().isWitness(context.node())
+        ? List.of()
+        : status.roles().fullExcept(context.node());
   }
 
   /** Returns the other members, present or joining, that can answer a request. */
