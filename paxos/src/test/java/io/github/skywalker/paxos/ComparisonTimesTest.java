@@ -166,6 +166,19 @@ final class ComparisonTimesTest {
   }
 
   @Test
+  void aStopOfABusyNodeNamesTheDispute() {
+    lab.moveMasterTo(0);
+    lab.doubling.add(2);
+    writeUntil(6, () -> lab.report(0).dispute().isPresent());
+
+    for (int i = 0; i < 5; i++) {
+      lab.write("x", 1);
+      StopCheck check = checkStop(0).join();
+      assertTrue(check.toString().contains("the states differ"), check::toString);
+    }
+  }
+
+  @Test
   void aMoveComparesTheLastCommandFirst() throws IOException {
     HookedWorld world = lab.hook(2);
     lab.moveMasterTo(0);

@@ -230,8 +230,12 @@ public final class ReplicaCheck {
       long goal = Math.max(near, needed);
       Reason reason = afterStop(facts, goal).obstacle(Step.STOP).orElse(null);
       if (reason != null) {
-        isLearning |= afterStop(facts, near).obstacle(Step.STOP).isEmpty();
-        found.add(explain(reason, facts, goal), group.id());
+        // Under load, the others have never reported the newest values yet.
+        Reason lasting = afterStop(facts, near).obstacle(Step.STOP).orElse(null);
+        isLearning |= lasting == null;
+        found.add(
+            lasting == null ? explain(reason, facts, goal) : explain(lasting, facts, near),
+            group.id());
       } else if (!uncompared.isEmpty()) {
         isComparing = true;
         found.add(explain(uncompared), group.id());
