@@ -3,8 +3,11 @@ package io.github.skywalker.paxos;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.client.VirtualClient;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.DataInputStream;
@@ -111,6 +114,29 @@ final class TrialTurnsTest extends TriedCounters {
         assertTrue(distance >= LOAD_TIME.toNanos(), trials.toString());
       }
       assertEquals(List.of(), trials.stream().filter(Load::wasMaster).toList());
+    }
+  }
+
+  @Test
+  void callersUseAnotherReplicaMeanwhile() throws IOException {
+    try (ManagedCluster cluster = new ManagedCluster(directory, 3)) {
+      startAll(cluster, 3);
+      VirtualBed.pass(LOAD_TIME); // The end of the last trial.
+      try (VirtualClient client = VirtualClient.connect(cluster.address(0))) {
+        List<GroupHandle> callers = new ArrayList<>(List.of(client.handle("visits")));
+        cluster.runningNodes().forEach(node -> callers.add(node.group("visits")));
+        for (int round = 0; triedReplicas() < 3 || round < 2 * DISTANCE; round++) {
+          assertTrue(round < 1000, trials::toString);
+          for (GroupHandle caller : callers) {
+            long began = VirtualBed.current().clock().nanos();
+            assertEquals(Status.OK, caller.propose(new byte[1]).join().status());
+            caller.query(new byte[0]).join();
+            Duration time = Duration.ofNanos(VirtualBed.current().clock().nanos() - began);
+            assertTrue(time.compareTo(LOAD_TIME.dividedBy(2)) < 0, time + " during " + trials);
+            VirtualBed.pass(Duration.ofMillis(20));
+          }
+        }
+      }
     }
   }
 

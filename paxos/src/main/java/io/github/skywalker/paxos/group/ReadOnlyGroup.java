@@ -228,6 +228,12 @@ public final class ReadOnlyGroup implements GroupMembers {
         || (checkpointing != null && checkpointing.fetchProgress() != null);
   }
 
+  /** Whether the machines pause for the long trial of a checkpoint, or are about to. Rule C29. */
+  public boolean claimsTrial() {
+    CheckpointScheduler scheduler = parts.checkpoints();
+    return scheduler != null && scheduler.claimsTrial();
+  }
+
   public GroupReport report() {
     LifeView life = life();
     GroupView now = view();

@@ -68,15 +68,20 @@ final class TrialClaim {
       changed.run();
       end(Phase.GRANTED); // The checkpoint may not be wanted any more.
     } else {
-      phase = Phase.PAUSING;
-      long pause = random.nextLong(RETRY_NANOS / 10, RETRY_NANOS);
-      context.loop().at(context.clock().nanos() + pause, () -> end(Phase.PAUSING));
+      pause(random.nextLong(RETRY_NANOS / 10, RETRY_NANOS));
     }
+  }
+
+  private void pause(long nanos) {
+    phase = Phase.PAUSING;
+    context.loop().at(context.clock().nanos() + nanos, () -> end(Phase.PAUSING));
   }
 
   /** Ends the turn that {@link #acquire} has begun, if there is one. */
   void release() {
-    end(Phase.IN_USE);
+    if (phase == Phase.IN_USE) {
+      pause(RETRY_NANOS); // Each member that waits asks meanwhile, and so gets the next turn.
+    }
   }
 
   private void end(Phase ended) {

@@ -230,14 +230,20 @@ public final class ClusterView {
     return row != null && leader(row) != 0;
   }
 
-  /** Whether this node takes the requests to a group itself. Rule W8. */
+  /** Whether this node takes the requests to a group itself. Rules W8, C29. */
   public boolean serves(int group) {
     Group own = local(group);
     return own != null
         && !isWitness(self)
         && own.life().view().isActive()
         && own.view().membership().contains(self)
-        && !isAboutToLeave(own);
+        && !isAboutToLeave(own)
+        && !(own.readOnly().claimsTrial() && hasOtherMaster(own));
+  }
+
+  private boolean hasOtherMaster(Group own) {
+    int master = own.view().masterBallot().node();
+    return master != self && isUp(master);
   }
 
   /**
@@ -246,8 +252,7 @@ public final class ClusterView {
    */
   private boolean isAboutToLeave(Group own) {
     CatalogGroup row = catalog().group(own.id());
-    int master = own.view().masterBallot().node();
-    return row != null && row.getMove().getFrom() == self && master != self && isUp(master);
+    return row != null && row.getMove().getFrom() == self && hasOtherMaster(own);
   }
 
   /**
