@@ -41,12 +41,12 @@ public final class Jobs extends TableMachine {
 
   record Tally(String tenant, State state) {}
 
-  private final Table<JobKey, Job> jobs = table("jobs", JobKey.class, Job.class);
-  private final Table<Turn, Boolean> ready = table("ready", Turn.class, Boolean.class);
-  private final Table<UrgentTurn, Boolean> urgent =
+  final Table<JobKey, Job> jobs = table("jobs", JobKey.class, Job.class);
+  final Table<Turn, Boolean> ready = table("ready", Turn.class, Boolean.class);
+  final Table<UrgentTurn, Boolean> urgent =
       table(TableHistory.ofTable("urgent", UrgentTurn.class, Boolean.class).addedIn(1));
-  private final Table<Tally, Long> counts = table("counts", Tally.class, Long.class);
-  private final Timers<JobKey> due = timers("due", JobKey.class, this::endDelayOrLease);
+  final Table<Tally, Long> counts = table("counts", Tally.class, Long.class);
+  final Timers<JobKey> due = timers("due", JobKey.class, this::endDelayOrLease);
 
   /** Creates an empty shard. */
   public Jobs() {

@@ -1,9 +1,6 @@
 package io.github.skywalker.examples.queue;
 
-import static java.util.Objects.requireNonNull;
-import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupOptions;
@@ -11,22 +8,13 @@ import io.github.skywalker.client.Client;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
 import io.github.skywalker.machine.rocksdb.RocksGroupType;
 import io.github.skywalker.machine.tables.RocksTableMachine;
-import io.github.skywalker.util.Await;
-import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.Jvm;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,8 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @Tag("real-time")
 final class RolloutTest {
-  private static final String TOKEN = "0123456789abcdef0123456789abcdef";
-
   /** The server of the first release. */
   static final class First {
     public static void main(String[] args) throws Exception {
@@ -78,38 +64,34 @@ final class RolloutTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
-  private final int basePort = FreePorts.findBase(0, 1, 2, 100, 101, 102);
-  private final String addresses =
-      IntStream.range(0, 3)
-          .mapToObj(node -> "127.0.0.1:" + (basePort + node))
-          .collect(joining(","));
-  private final Map<Integer, Process> processes = new HashMap<>();
-  private final HttpClient http = HttpClient.newHttpClient();
+  private Servers servers;
+
+  @BeforeEach
+  void chooseAddresses() throws IOException {
+    servers = new Servers(directory);
+  }
 
   @AfterEach
-  void killAll() throws InterruptedException {
-    for (Process process : processes.values()) {
-      process.destroyForcibly().waitFor();
-    }
+  void killAll() {
+    servers.close();
   }
 
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void noJobIsLostOrDoneTwice() throws Exception {
-    Files.writeString(directory.resolve("token"), TOKEN);
     for (int node = 0; node < 3; node++) {
-      start(node, First.class);
+      servers.start(node, First.class);
     }
-    awaitReady();
-    String printed = Jvm.of(Demo.class, addresses).run(directory.resolve("demo.log"));
+    servers.awaitReady();
+    String printed = Jvm.of(Demo.class, servers.addresses).run(directory.resolve("demo.log"));
     assertTrue(
         Files.readString(Path.of("README.md")).contains("```text\n" + printed + "```"), printed);
 
-    try (Client client = Client.connect(addresses.split(","));
+    try (Client client = Client.connect(servers.addresses.split(","));
         Workload load = new Workload(Request.SERVICE.on(client.shards("queues")))) {
       load.awaitProgress();
       replace(0, Second.class, load);
-      takeCheckpoints();
+      servers.takeCheckpoints();
       replace(0, First.class, load); // The first release loads a checkpoint of the second one.
       replace(1, Second.class, load);
       replace(2, Second.class, load);
@@ -124,59 +106,22 @@ final class RolloutTest {
                   .allMatch(shard -> shard.version().join() == 1));
       load.await("jobs with a priority", () -> load.acceptedPriorities.get() > 20);
 
-      takeCheckpoints();
+      servers.takeCheckpoints();
       for (int node = 0; node < 3; node++) {
         replace(node, OnDisk.class, load);
       }
-      takeCheckpoints();
+      servers.takeCheckpoints();
       replace(0, OnDisk.class, load);
       load.finishAndCheck();
     }
-    for (int node = 0; node < 3; node++) {
-      String log = Files.readString(logOf(node));
-      assertFalse(log.contains(" ERROR "), log); // Such as different digests.
-    }
+    servers.assertNoErrorIsLogged();
   }
 
-  private void replace(int node, Class<?> server, Workload load) throws Exception {
-    requireNonNull(processes.get(node)).destroyForcibly().waitFor();
+  private void replace(int node, Class<?> server, Workload load) throws IOException {
+    servers.kill(node);
     load.awaitProgress();
-    start(node, server);
-    awaitReady();
+    servers.start(node, server);
+    servers.awaitReady();
     load.awaitProgress();
-  }
-
-  private void start(int node, Class<?> server) throws IOException {
-    Jvm jvm = Jvm.of(server, basePort + node, addresses).options("-DLOG_LEVEL=WARN");
-    processes.put(node, jvm.start(logOf(node)));
-  }
-
-  private Path logOf(int node) {
-    return directory.resolve("node-" + node + ".log");
-  }
-
-  private void awaitReady() {
-    for (int node = 0; node < 3; node++) {
-      HttpRequest probe = request(node, "/health/ready").build();
-      Await.slowly(120, probe.toString())
-          .ignoreExceptionsInstanceOf(IOException.class)
-          .until(
-              () -> http.send(probe, HttpResponse.BodyHandlers.discarding()).statusCode() == 200);
-    }
-  }
-
-  private void takeCheckpoints() throws Exception {
-    HttpRequest post =
-        request(1, "/operations/checkpoint")
-            .header("Authorization", "Bearer " + TOKEN)
-            .POST(HttpRequest.BodyPublishers.noBody())
-            .build();
-    HttpResponse<String> response = http.send(post, HttpResponse.BodyHandlers.ofString());
-    assertEquals(200, response.statusCode(), response.body());
-  }
-
-  private HttpRequest.Builder request(int node, String path) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + (basePort + 100 + node) + path))
-        .timeout(Duration.ofSeconds(60));
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.VersionTooLowException;
+import io.github.skywalker.api.records.Command;
 import io.github.skywalker.api.records.ServiceShards;
 import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.examples.queue.Request.Acknowledge;
@@ -28,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -43,6 +45,7 @@ final class Workload implements AutoCloseable {
 
   private final ServiceShards queues;
   private final AtomicInteger ids = new AtomicInteger();
+  private final AtomicLong longestCallNanos = new AtomicLong();
   private final Set<String> enqueued = ConcurrentHashMap.newKeySet();
   private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
   private final Map<String, Set<Integer>> attempts = new ConcurrentHashMap<>();
@@ -71,6 +74,20 @@ final class Workload implements AutoCloseable {
     loops.add(CompletableFuture.runAsync(loop, threads));
   }
 
+  private <R> R call(String tenant, Command<R> command) {
+    long start = System.nanoTime();
+    try {
+      return queues.of(tenant).call(command).join();
+    } finally {
+      longestCallNanos.accumulateAndGet(System.nanoTime() - start, Math::max);
+    }
+  }
+
+  /** Returns the time of the longest call that has ended since the last use of this method. */
+  Duration takeLongestCall() {
+    return Duration.ofNanos(longestCallNanos.getAndSet(0));
+  }
+
   /** A repeated lease must return a payload of this size too. */
   private static String payloadOf(String id) {
     return id + "x".repeat(2000);
@@ -82,14 +99,14 @@ final class Workload implements AutoCloseable {
     Duration delay = Duration.ofMillis(random.nextInt(3) * 400L);
     int priority = random.nextInt(3);
     try {
-      queues.of(tenant).call(new Enqueue(tenant, id, delay, TRIES, payloadOf(id), priority)).join();
+      call(tenant, new Enqueue(tenant, id, delay, TRIES, payloadOf(id), priority));
       acceptedPriorities.addAndGet(Integer.signum(priority));
     } catch (CompletionException failed) {
       if (!(failed.getCause() instanceof VersionTooLowException)) {
         throw failed;
       }
       refusedPriorities.incrementAndGet();
-      queues.of(tenant).call(new Enqueue(tenant, id, delay, TRIES, payloadOf(id), 0)).join();
+      call(tenant, new Enqueue(tenant, id, delay, TRIES, payloadOf(id), 0));
     }
     enqueued.add(id);
   }
@@ -97,7 +114,7 @@ final class Workload implements AutoCloseable {
   private void work(Random random) {
     String tenant = "tenant-" + random.nextInt(TENANTS);
     Set<String> doneBefore = Set.copyOf(acknowledged);
-    Optional<Leased> leased = queues.of(tenant).call(new Lease(tenant, LEASE)).join();
+    Optional<Leased> leased = call(tenant, new Lease(tenant, LEASE));
     if (leased.isEmpty()) {
       return;
     }
@@ -111,7 +128,7 @@ final class Workload implements AutoCloseable {
       return; // The worker fails.
     }
     try {
-      queues.of(tenant).call(new Acknowledge(tenant, job.id(), job.attempt())).join();
+      call(tenant, new Acknowledge(tenant, job.id(), job.attempt()));
       assertTrue(acknowledged.add(job.id()), "two acknowledgements");
     } catch (CompletionException failed) {
       if (!(failed.getCause() instanceof RefusedException)) { // Otherwise the lease has ended.
