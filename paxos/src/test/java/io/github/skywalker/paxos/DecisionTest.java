@@ -122,12 +122,13 @@ final class DecisionTest {
     try (FaultyCounters lab = new FaultyCounters(directory)) {
       outvoteThird(lab);
       lab.doubling.add(1);
-      lab.write("x", 25);
-      lab.awaitCounts(49, 74, 37);
+      lab.write("x", 2);
+      lab.awaitCounts(26, 28, 14);
       lab.doubling.clear();
+      lab.await(0, State.DISPUTED); // The next comparison finds no majority.
 
       assertEquals(Status.OK, lab.resolve(0, 0).status());
-      lab.awaitCounts(49, 49, 49);
+      lab.awaitCounts(26, 26, 26);
     }
   }
 
@@ -639,7 +640,10 @@ final class DecisionTest {
           control.skipCommand(lab.group, instance, 1, Set.of(lab.cluster.id(1))).join();
       assertEquals(Status.OK, skip.status(), skip.detail());
 
-      lab.await(2, State.SERVING);
+      // No digest has a majority, so the replica executes, but serves only after the decision.
+      Wait.seconds(30)
+          .until(() ->
+              lab.report(2).state() == State.DISPUTED && lab.report(2).appliedUpTo() > instance);
       assertEquals(Status.OK, lab.resolve(2, 2).status());
       lab.awaitCounts(110, 110, 110);
     }
