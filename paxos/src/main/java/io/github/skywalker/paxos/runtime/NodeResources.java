@@ -41,8 +41,7 @@ public record NodeResources(
     MachineShare machineShare,
     StoredResults storedResults,
     BlockCache eventBlocks,
-    OpenMachines machines,
-    CheckpointTrials trials) {
+    OpenMachines machines) {
 
   private static final Logger log = LoggerFactory.getLogger(NodeResources.class);
 
@@ -55,7 +54,6 @@ public record NodeResources(
   public static NodeResources open(NodeOptions options, World world, ChangedGroups.Observer ofWork)
       throws IOException {
     NodeLabels labels = new NodeLabels(options.self());
-    CheckpointTrials trials = new CheckpointTrials(world::heap);
     Loops loops = new Loops(world, options);
     CountingObserver observer = new CountingObserver(options.observer());
     LogObserver written = new LogObserver(loops, observer);
@@ -82,8 +80,7 @@ public record NodeResources(
           isInMemory ? new MachineShare() : world.machineShare(options.dataDirectory()),
           new StoredResults(storage.requestIds(), storage.recentOutputs()),
           new BlockCache(),
-          new OpenMachines(options, labels),
-          trials);
+          new OpenMachines(options, labels));
     } catch (IOException | RuntimeException | Error failed) {
       if (address != null) {
         address.close();

@@ -102,11 +102,6 @@ public interface World {
     return Runtime.getRuntime().maxMemory() / 8;
   }
 
-  /** Returns the size of the heap, and its part that may be in use. */
-  default Heap heap() {
-    return Heap.ofProcess();
-  }
-
   /** Opens the index of the log. If it is missing, it is created again from the log. */
   SegmentIndex index(Path directory, long reserveBytes) throws IOException;
 

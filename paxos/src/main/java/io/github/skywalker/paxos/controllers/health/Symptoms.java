@@ -156,7 +156,8 @@ public record Symptoms(
       case NO_FULL_MEMBER -> "no full member works, and a witness cannot lead";
       case LAGS -> "this node has not caught up yet";
       case CHECKS_STATE ->
-          "this release has a higher version, and first checks that it can use the stored rows: "
+          "this release has a higher version. When the replica has executed its log and ended its"
+              + " conversions, it checks the stored rows: "
               + group.checkedRows().orElse(0)
               + " so far";
       case HANGS -> "a call of a machine has not returned here, while another member executes";

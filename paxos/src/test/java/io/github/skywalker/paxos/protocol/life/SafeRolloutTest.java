@@ -50,7 +50,7 @@ final class SafeRolloutTest {
 
     /** A pause of the moves must not end the service. */
     PAUSED(
-        "Moves are paused, and the nodes are ephemeral.",
+        "Moves are paused, the nodes are ephemeral, and the upgrade from 0.8.0 is not finalized.",
         each -> each.isPaused && each.group.isEphemeral()),
 
     /** The cluster expects the former node to return. */
