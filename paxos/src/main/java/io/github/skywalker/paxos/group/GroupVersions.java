@@ -29,8 +29,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -46,60 +44,6 @@ import org.jspecify.annotations.Nullable;
 public final class GroupVersions implements ProposalCheck.VersionCheck {
   /** The first format in which a group stores descriptions of types. */
   public static final int FORMAT_WITH_TYPES = 9;
-
-  /**
-   * The nodes of the group at one moment.
-   *
-   * @param supported the versions on this node, and on the members and followers that have reported
-   * @param absent the members that have not reported the group, or do not vote in it
-   * @param types the fingerprints of the types on the nodes in {@code supported}
-   * @param unchecked those of these nodes that have yet to read their state with their types
-   */
-  private record Nodes(
-      SortedMap<Integer, MachineVersions> supported,
-      SortedSet<Integer> absent,
-      SortedMap<Integer, Long> types,
-      SortedSet<Integer> unchecked) {
-
-    void add(int node, VersionReport report) {
-      supported.put(node, report.supported());
-      types.put(node, report.types());
-      if (report.isUnchecked()) {
-        unchecked.add(node);
-      }
-    }
-
-    MachineVersions lowest() {
-      return supported.values().stream().reduce(MachineVersions::min).orElseThrow();
-    }
-
-    MachineVersions highest() {
-      return supported.values().stream().reduce(MachineVersions::max).orElseThrow();
-    }
-
-    boolean haveEqualTypes() {
-      return Set.copyOf(types.values()).size() == 1;
-    }
-
-    /**
-     * Returns the nodes whose types a new group takes: of those with the lowest versions, the
-     * largest set with equal types. Empty after a tie, because either set may be the unfit one.
-     */
-    List<Integer> withFirstTypes() {
-      MachineVersions lowest = lowest();
-      List<List<Integer>> sets =
-          Maps.filterValues(supported, lowest::covers).keySet().stream()
-              .collect(Collectors.groupingBy(node -> Objects.requireNonNull(types.get(node))))
-              .values()
-              .stream()
-              .sorted(Comparator.comparingInt(set -> -set.size()))
-              .toList();
-      boolean isTie = sets.size() > 1 && sets.get(0).size() == sets.get(1).size();
-      return sets.isEmpty() || isTie || Objects.equals(types.get(sets.get(0).get(0)), 0L)
-          ? List.of()
-          : sets.get(0);
-    }
-  }
 
   private final int self;
   private final GroupOptions options;
@@ -267,13 +211,15 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     return counts && peer.isReported() && !peer.isWitness() ? peer : null;
   }
 
-  private Nodes nodes(GroupView view) {
-    Nodes nodes = new Nodes(new TreeMap<>(), new TreeSet<>(), new TreeMap<>(), new TreeSet<>());
-    nodes.absent.addAll(
-        MemberRoles.of(view.membership(), services.peers().grants()::isWitness).full());
+  private ReportedVersions nodes(GroupView view) {
+    ReportedVersions nodes =
+        new ReportedVersions(new TreeMap<>(), new TreeSet<>(), new TreeMap<>(), new TreeSet<>());
+    nodes
+        .absent()
+        .addAll(MemberRoles.of(view.membership(), services.peers().grants()::isWitness).full());
     nodes.add(self, report());
     if (view.participation() == Participation.VOTES) {
-      nodes.absent.remove(self);
+      nodes.absent().remove(self);
     }
     for (int node : peers.nodes()) {
       ReplicaFacts reported = find(node);
@@ -282,7 +228,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
       }
       nodes.add(node, reported.versions());
       if (reported.votes()) {
-        nodes.absent.remove(node);
+        nodes.absent().remove(node);
       }
     }
     return nodes;
@@ -300,8 +246,8 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     if (!rises && !lacksDescription()) {
       return null;
     }
-    Nodes nodes = nodes(view);
-    if (!nodes.absent.isEmpty() || typeObstacle(nodes) != null) {
+    ReportedVersions nodes = nodes(view);
+    if (!nodes.absent().isEmpty() || typeObstacle(nodes) != null) {
       return null;
     }
     MachineVersions next =
@@ -312,12 +258,12 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   }
 
   /** Adds the descriptions of this node, if all nodes would write the same ones. Rule U9. */
-  private MachineVersions described(MachineVersions versions, Nodes nodes) {
+  private MachineVersions described(MachineVersions versions, ReportedVersions nodes) {
     return nodes.haveEqualTypes() && storesTypes() ? types.describe(versions) : versions;
   }
 
   /** Returns the nodes that can write the descriptions of a new group. Rule U9. */
-  private List<Integer> firstDescribers(Nodes nodes) {
+  private List<Integer> firstDescribers(ReportedVersions nodes) {
     return storesTypes() ? nodes.withFirstTypes() : List.of();
   }
 
@@ -326,16 +272,16 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     if (!isNew()) {
       return false;
     }
-    Nodes nodes = nodes(status.view());
+    ReportedVersions nodes = nodes(status.view());
     List<Integer> describers = firstDescribers(nodes);
-    return describers.indexOf(self) == 0 && describers.size() < nodes.types.size();
+    return describers.indexOf(self) == 0 && describers.size() < nodes.types().size();
   }
 
   /** Returns why the types of the nodes prevent a raise; null if they do not. */
-  private @Nullable String typeObstacle(Nodes nodes) {
+  private @Nullable String typeObstacle(ReportedVersions nodes) {
     // Nodes of 0.8.0 report no types.
     Set<Integer> others =
-        Maps.filterValues(nodes.types, theirs -> theirs != 0 && theirs != types.fingerprint())
+        Maps.filterValues(nodes.types(), theirs -> theirs != 0 && theirs != types.fingerprint())
             .keySet();
     if (types.fingerprint() != 0 && !others.isEmpty()) {
       return "the nodes "
@@ -343,10 +289,10 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
           + " have a release with other types than node "
           + services.labels().ofNode(self);
     }
-    return nodes.unchecked.isEmpty()
+    return nodes.unchecked().isEmpty()
         ? null
         : "the nodes "
-            + services.labels().ofNodes(nodes.unchecked)
+            + services.labels().ofNodes(nodes.unchecked())
             + " have not read the stored rows with their types yet, or have failed to; see their"
             + " health";
   }
@@ -363,24 +309,24 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   }
 
   private @Nullable VersionRaise firstRaise(GroupView view) {
-    Nodes nodes = nodes(view);
+    ReportedVersions nodes = nodes(view);
     List<Integer> describers = firstDescribers(nodes);
     if (!describers.isEmpty() && !describers.contains(self)) {
       return null;
     }
     MachineVersions first =
         describers.isEmpty() ? firstVersions(nodes) : types.describe(firstVersions(nodes));
-    return first.isEmpty() || nodes.absent.stream().anyMatch(node -> isComing(node, nodes))
+    return first.isEmpty() || nodes.absent().stream().anyMatch(node -> isComing(node, nodes))
         ? null
         : new VersionRaise(view.membership().version(), first);
   }
 
   /** A member that has not reported counts with its last versions for the type. Rule U7. */
-  private MachineVersions firstVersions(Nodes nodes) {
+  private MachineVersions firstVersions(ReportedVersions nodes) {
     CatalogFacts facts = services.facts();
     MachineVersions first = nodes.lowest();
-    for (int node : nodes.absent) {
-      boolean isSilent = !nodes.supported.containsKey(node) && !isComing(node, nodes);
+    for (int node : nodes.absent()) {
+      boolean isSilent = !nodes.supported().containsKey(node) && !isComing(node, nodes);
       MachineVersions last = isSilent ? facts.lastVersions(node, options.id()) : null;
       first = last == null ? first : first.min(last);
     }
@@ -388,9 +334,9 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   }
 
   /** Returns whether a member is about to open the group, and to report its versions. */
-  private boolean isComing(int node, Nodes nodes) {
+  private boolean isComing(int node, ReportedVersions nodes) {
     boolean isJustOpened = services.resources().clock().nanos() - openedBy < 0;
-    return isJustOpened && peers.isUp(node) && !nodes.supported.containsKey(node);
+    return isJustOpened && peers.isUp(node) && !nodes.supported().containsKey(node);
   }
 
   /** A quick test: during a rollout, each heartbeat asks it for thousands of groups. */
@@ -414,7 +360,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
    */
   public @Nullable VersionRaise fullRaise() {
     GroupView view = status.view();
-    Nodes nodes = nodes(view);
+    ReportedVersions nodes = nodes(view);
     MachineVersions highest = nodes.highest();
     if (view.versions().covers(highest)) {
       return null;
@@ -434,8 +380,8 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     } else if (!options.autoRaiseVersions()) {
       return view.versions();
     }
-    Nodes nodes = nodes(view);
-    boolean areAllComing = nodes.absent.stream().allMatch(node -> isComing(node, nodes));
+    ReportedVersions nodes = nodes(view);
+    boolean areAllComing = nodes.absent().stream().allMatch(node -> isComing(node, nodes));
     return areAllComing ? view.versions().max(nodes.lowest()) : view.versions();
   }
 
@@ -449,22 +395,23 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
         && (!expected(view).isNone() || expectsDescription(nodes(view)));
   }
 
-  private boolean expectsDescription(Nodes nodes) {
+  private boolean expectsDescription(ReportedVersions nodes) {
     return isNew()
         ? !firstDescribers(nodes).isEmpty()
         : lacksDescription()
             && nodes.haveEqualTypes()
-            && nodes.absent.stream().allMatch(node -> isComing(node, nodes));
+            && nodes.absent().stream().allMatch(node -> isComing(node, nodes));
   }
 
   /* Explanations. */
 
   /** Returns why not even an operator can raise the group to some versions; null if one can. */
-  private @Nullable String obstacle(GroupView view, Nodes nodes, MachineVersions wanted) {
+  private @Nullable String obstacle(
+      GroupView view, ReportedVersions nodes, MachineVersions wanted) {
     List<String> reasons = new ArrayList<>();
     Set<Integer> older =
-        Maps.filterValues(nodes.supported, theirs -> !theirs.covers(wanted)).keySet();
-    Set<Integer> absent = Sets.difference(nodes.absent, older);
+        Maps.filterValues(nodes.supported(), theirs -> !theirs.covers(wanted)).keySet();
+    Set<Integer> absent = Sets.difference(nodes.absent(), older);
     if (!older.isEmpty()) {
       reasons.add("the nodes " + services.labels().ofNodes(older) + " lack that version");
     }
@@ -481,7 +428,8 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   }
 
   /** Returns why the group does not rise to some versions by itself; null if it does. */
-  private @Nullable String whyNotRising(GroupView view, Nodes nodes, MachineVersions wanted) {
+  private @Nullable String whyNotRising(
+      GroupView view, ReportedVersions nodes, MachineVersions wanted) {
     String obstacle = obstacle(view, nodes, wanted);
     if (obstacle != null || options.autoRaiseVersions()) {
       return obstacle;
@@ -498,7 +446,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   }
 
   /** Returns why the group lacks a description of its types; null if it is about to have one. */
-  private @Nullable String whyNotDescribed(GroupView view, Nodes nodes) {
+  private @Nullable String whyNotDescribed(GroupView view, ReportedVersions nodes) {
     String obstacle = lacksDescription() ? obstacle(view, nodes, view.versions()) : null;
     return obstacle == null ? null : "the group has no description of its types: " + obstacle;
   }
@@ -589,14 +537,14 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   /** Describes the present machines of this node. */
   List<MachineVersion> describe(List<StateMachine> machines) {
     GroupView view = status.view();
-    Nodes nodes = nodes(view);
+    ReportedVersions nodes = nodes(view);
     return machines.stream()
         .sorted(Comparator.comparingInt(StateMachine::machineId))
         .map(machine -> describe(machine, view, nodes))
         .toList();
   }
 
-  private MachineVersion describe(StateMachine present, GroupView view, Nodes nodes) {
+  private MachineVersion describe(StateMachine present, GroupView view, ReportedVersions nodes) {
     int machine = present.machineId();
     MachineVersions wanted = MachineVersions.of(Map.of(machine, nodes.highest().get(machine)));
     String why =
@@ -606,7 +554,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     return new MachineVersion(
         machine,
         view.versions().get(machine),
-        Maps.transformValues(nodes.supported, theirs -> theirs.get(machine)),
+        Maps.transformValues(nodes.supported(), theirs -> theirs.get(machine)),
         Objects.requireNonNullElse(why, ""),
         present.machineTypes().flatMap(MachineTypes::conversion).orElse(""));
   }
