@@ -26,6 +26,11 @@ public final class Comparisons {
   /** Each further member waits this much longer, so that usually only the first one asks. */
   private static final long STAGGER_NANOS = 500_000_000;
 
+  /** Gives access to a part that is created after this one. */
+  interface Host {
+    Applier applier();
+  }
+
   /** The work that remains. Guarded by the enclosing object, except for the volatile field. */
   private static final class Pending {
     final ComparisonAttempts attempts;
@@ -55,7 +60,7 @@ public final class Comparisons {
   private final NodeServices.Peers peers;
   private final ReplicaStatus status;
   private final LifeLoop life;
-  private final MachineResults.Host host;
+  private final Host host;
   private final StateCapture capture;
 
   /** Null while the state is compared. Written under the lock of this object. */
@@ -69,7 +74,7 @@ public final class Comparisons {
       NodeServices.Peers peers,
       ReplicaStatus status,
       LifeLoop life,
-      MachineResults.Host host) {
+      Host host) {
     this.context = context;
     this.peers = peers;
     this.status = status;

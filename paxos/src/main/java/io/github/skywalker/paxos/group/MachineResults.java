@@ -9,7 +9,6 @@ import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.ApplyListener;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.Caller;
@@ -45,9 +44,7 @@ final class MachineResults implements ApplyListener {
   private static final Logger log = LoggerFactory.getLogger(MachineResults.class);
 
   /** The parts of the replica that are created later. */
-  interface Host {
-    Applier applier();
-
+  interface Host extends Comparisons.Host {
     /** See {@link RebuildSteps#fallBack}. */
     boolean fallBack(long instance, String why);
   }
