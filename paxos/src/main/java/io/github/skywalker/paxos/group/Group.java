@@ -172,7 +172,7 @@ public final class Group {
                     proposals,
                     kept,
                     new CheckpointPins(context.clock()),
-                    new CheckpointChecks(context, kept, applier, life::stepAtOnce),
+                    new CheckpointChecks(context, kept, applier, life),
                     post)
                 .create(replica, newMachines, wiring, logFailed);
     this.parts =

@@ -8,6 +8,7 @@ import io.github.skywalker.paxos.protocol.life.Setup;
 import io.github.skywalker.paxos.protocol.life.Situation;
 import io.github.skywalker.util.RunLoop;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -15,7 +16,7 @@ import java.util.function.Supplier;
  *
  * <p>Thread: any, unless a method says otherwise. The life is guarded by this object.
  */
-public final class LifeLoop implements Supplier<LifeView> {
+public final class LifeLoop implements Supplier<LifeView>, Consumer<LifeEvent> {
 
   /** The other parts of the replica. */
   interface Host {
@@ -68,6 +69,12 @@ public final class LifeLoop implements Supplier<LifeView> {
   /** Thread: group loop, or the thread that opens the group. */
   void step(LifeEvent event) {
     take(event).forEach(host::carryOut);
+  }
+
+  /** Like {@link #stepAtOnce}, for the same reason as {@link #get}. */
+  @Override
+  public void accept(LifeEvent event) {
+    stepAtOnce(event);
   }
 
   /** Changes the view before this method returns. The effects follow on the group loop. */
