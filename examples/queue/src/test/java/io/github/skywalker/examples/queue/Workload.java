@@ -2,6 +2,7 @@ package io.github.skywalker.examples.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.VersionTooLowException;
@@ -47,7 +48,10 @@ final class Workload implements AutoCloseable {
   private final AtomicInteger ids = new AtomicInteger();
   private final AtomicLong longestCallNanos = new AtomicLong();
   private final Set<String> enqueued = ConcurrentHashMap.newKeySet();
-  private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+
+  /** The times of the acknowledgements, by the ids of the jobs. */
+  private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
+
   private final Map<String, Set<Integer>> attempts = new ConcurrentHashMap<>();
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<CompletableFuture<Void>> loops = new ArrayList<>();
@@ -113,14 +117,16 @@ final class Workload implements AutoCloseable {
 
   private void work(Random random) {
     String tenant = "tenant-" + random.nextInt(TENANTS);
-    Set<String> doneBefore = Set.copyOf(acknowledged);
+    long start = System.nanoTime();
     Optional<Leased> leased = call(tenant, new Lease(tenant, LEASE));
     if (leased.isEmpty()) {
       return;
     }
     Leased job = leased.get();
     assertEquals(payloadOf(job.id()), job.payload());
-    assertFalse(doneBefore.contains(job.id()), "a lease after the acknowledgement");
+    assertFalse(
+        acknowledged.getOrDefault(job.id(), start) - start < 0,
+        "a lease after the acknowledgement");
     assertTrue(
         attempts.computeIfAbsent(job.id(), id -> ConcurrentHashMap.newKeySet()).add(job.attempt()),
         "two leases with one attempt");
@@ -129,7 +135,7 @@ final class Workload implements AutoCloseable {
     }
     try {
       call(tenant, new Acknowledge(tenant, job.id(), job.attempt()));
-      assertTrue(acknowledged.add(job.id()), "two acknowledgements");
+      assertNull(acknowledged.put(job.id(), System.nanoTime()), "two acknowledgements");
     } catch (CompletionException failed) {
       if (!(failed.getCause() instanceof RefusedException)) { // Otherwise the lease has ended.
         throw failed;
@@ -155,7 +161,10 @@ final class Workload implements AutoCloseable {
   void finishAndCheck() {
     isProducing = false;
     loops.get(0).join();
-    await("the last jobs", () -> Set.of(State.DONE, State.DEAD).containsAll(counts().keySet()));
+    for (long left = openJobs(); left > 0; left = openJobs()) { // A long run leaves a backlog.
+      long before = left;
+      await("the last jobs", () -> openJobs() < before);
+    }
     isWorking = false;
     loops.forEach(CompletableFuture::join);
 
@@ -163,9 +172,15 @@ final class Workload implements AutoCloseable {
     assertEquals(Map.of(State.DONE, done, State.DEAD, enqueued.size() - done), counts());
     assertEquals(enqueued, attempts.keySet());
     attempts.forEach((id, seen) -> {
-      int last = acknowledged.contains(id) ? seen.size() : TRIES;
+      int last = acknowledged.containsKey(id) ? seen.size() : TRIES;
       assertEquals(Set.copyOf(List.of(1, 2, 3).subList(0, last)), seen, "the leases of " + id);
     });
+  }
+
+  private long openJobs() {
+    Map<State, Long> open = counts();
+    open.keySet().removeAll(Set.of(State.DONE, State.DEAD));
+    return open.values().stream().mapToLong(Long::longValue).sum();
   }
 
   private Map<State, Long> counts() {
