@@ -419,6 +419,7 @@ final class Rules {
               || isValue(all.get(outermost).reflect());
       case "util" ->
           outermost.equals(ROOT + "util.Invariant")
+              || outermost.equals(ROOT + "util.Rare")
               || outermost.equals(ROOT + "util.NotInlined")
               || ((outermost.startsWith(ROOT + "util.Byte")
                       || outermost.equals(ROOT + "util.Checksum")

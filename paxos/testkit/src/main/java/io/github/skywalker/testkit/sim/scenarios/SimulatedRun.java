@@ -26,6 +26,7 @@ import io.github.skywalker.testkit.sim.world.Seed;
 import io.github.skywalker.testkit.sim.world.SimProcess;
 import io.github.skywalker.testkit.sim.world.Swarm;
 import io.github.skywalker.testkit.sim.world.Trace;
+import io.github.skywalker.util.Rare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -179,7 +180,7 @@ public final class SimulatedRun {
     if (hosted != null) {
       new Questions(script, agenda, hosted).begin();
     }
-    scenario.steps().run();
+    Rare.listen(mark -> figures.count(Figures.RARE + mark), scenario.steps());
     if (hosted == null && !judge.hasFailed()) {
       new ServiceCheck(script).addOutage(draws.of("last outage"));
     }

@@ -10,6 +10,9 @@ public final class Figures {
   /** The figure that counts the reports of different digests. */
   public static final String DIFFERENCES = "differences of digests";
 
+  /** Begins the name of each figure that counts a rare branch of the library. */
+  public static final String RARE = "rare: ";
+
   private final TreeMap<String, Long> counts = new TreeMap<>();
 
   public void count(String what) {
