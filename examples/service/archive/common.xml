@@ -49,7 +49,7 @@
         <include>*/*/docs/*</include>
         <include>*/*/README.md</include>
         <include>paxos/PROTOCOL.md</include>
-        <include>paxos/src/main/**/group/GroupLoop.java</include>
+        <include>paxos/src/main/**/group/loop/GroupLoop.java</include>
         <include>paxos/src/main/**/protocol/*/*.java</include>
         <include>paxos/src/test/model/*</include>
         <include>paxos/src/test/resources/transcripts/*</include>

@@ -16,7 +16,7 @@ module io.github.skywalker.paxos {
   exports io.github.skywalker.paxos;
   exports io.github.skywalker.paxos.backup;
   exports io.github.skywalker.paxos.operations;
-  exports io.github.skywalker.paxos.group to
+  exports io.github.skywalker.paxos.group.services to
       io.github.skywalker.testkit;
   exports io.github.skywalker.paxos.group.checkpoint to
       io.github.skywalker.testkit;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.Crew;
 import io.github.skywalker.util.InlineRunner.Guest;
+import io.github.skywalker.util.SharedLoops;
 import io.github.skywalker.util.TaskLoop;
 import io.github.skywalker.util.ThreadLoop;
 import io.netty.channel.EventLoop;
@@ -41,7 +41,7 @@ class InlineWorkTest {
 
   private SocketLoop sockets = new SocketLoop(OWN, Clock.SYSTEM);
   private final ThreadLoop log = new ThreadLoop("log", Clock.SYSTEM, Duration.ofMillis(1));
-  private final List<TaskLoop> crew = Crew.start("machines", 2);
+  private final List<TaskLoop> shared = SharedLoops.start("machines", 2);
   private final CountDownLatch release = new CountDownLatch(1);
 
   @AfterEach
@@ -49,11 +49,11 @@ class InlineWorkTest {
     release.countDown();
     sockets.close();
     log.close();
-    crew.forEach(TaskLoop::close);
+    shared.forEach(TaskLoop::close);
   }
 
   private TaskLoop guest(String name) {
-    return name.equals("log") ? log : crew.get(0);
+    return name.equals("log") ? log : shared.get(0);
   }
 
   /** Passes short tasks to a loop until one runs inline. That one continues with the given task. */
@@ -129,7 +129,7 @@ class InlineWorkTest {
   void anInlineTaskCanWaitForATaskOfAnotherLoop() throws Exception {
     inline(log, () -> {});
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    inline(crew.get(0), () -> ended.complete(CompletableFuture.runAsync(() -> {}, log).join()));
+    inline(shared.get(0), () -> ended.complete(CompletableFuture.runAsync(() -> {}, log).join()));
     ended.get();
   }
 
@@ -158,15 +158,15 @@ class InlineWorkTest {
 
   @Test
   void theLoopsCloseAlthoughAnInlineTaskNeverReturns() throws Exception {
-    inline(crew.get(0), this::block);
+    inline(shared.get(0), this::block);
     CompletableFuture<Thread> behind =
-        CompletableFuture.supplyAsync(Thread::currentThread, crew.get(0));
+        CompletableFuture.supplyAsync(Thread::currentThread, shared.get(0));
 
-    crew.get(0).replaceThread();
+    shared.get(0).replaceThread();
 
     assertNotEquals(OWN, behind.get().getName());
     assertTrue(sockets.close(TimeUnit.SECONDS.toNanos(20)));
-    assertTrue(crew.get(0).close(TimeUnit.SECONDS.toNanos(20)));
+    assertTrue(shared.get(0).close(TimeUnit.SECONDS.toNanos(20)));
   }
 
   /** Netty waits for a second if a wake-up is lost. Further attempts allow for a busy machine. */
@@ -337,7 +337,7 @@ class InlineWorkTest {
 
   @Test
   void eachLoopRunsOneTaskAtATimeWhileTheThreadsChange() throws Exception {
-    List<TaskLoop> ring = List.of(sockets, log, sockets, crew.get(0), crew.get(1));
+    List<TaskLoop> ring = List.of(sockets, log, sockets, shared.get(0), shared.get(1));
     int rounds = 3_000;
     int[] passed = new int[ring.size()]; // Not synchronized: each count belongs to one loop.
     List<CompletableFuture<Void>> chains = new ArrayList<>();

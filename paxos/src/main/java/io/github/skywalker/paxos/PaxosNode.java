@@ -25,9 +25,9 @@ import io.github.skywalker.network.OwnAddress;
 import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.paxos.controllers.health.NodeReporter;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.group.Probe;
-import io.github.skywalker.paxos.group.ProposalCheck;
 import io.github.skywalker.paxos.group.feed.StaticFeeds;
+import io.github.skywalker.paxos.group.proposals.ProposalCheck;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.managed.ManagedNode;
 import io.github.skywalker.paxos.managed.RoutedCalls;
 import io.github.skywalker.paxos.node.GroupRegistry;
@@ -154,7 +154,7 @@ public final class PaxosNode implements Node {
     NodeOptions identified = withNodeId(options, world);
     String option = options.managed().isPresent() ? "ManagedOptions.address" : "NodeOptions.self";
     AddressWarnings.of(identified.self(), foundingMembers(options), option).ifPresent(log::warn);
-    PaxosNode node = new PaxosNode(identified, world, Probe.NONE);
+    PaxosNode node = new PaxosNode(identified, world, StepObserver.NONE);
     node.memoryAlarm =
         MemoryAlarm.start(
             node.resources.loops().threadPrefix() + "out-of-memory", node::stopOutOfMemory);
@@ -197,7 +197,7 @@ public final class PaxosNode implements Node {
         .toList();
   }
 
-  PaxosNode(NodeOptions options, World world, Probe probe) throws IOException {
+  PaxosNode(NodeOptions options, World world, StepObserver probe) throws IOException {
     this.options = options;
     log.info(
         "Node {} starts with Skywalker {} in {}",

@@ -11,7 +11,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Ready;
 import io.github.skywalker.paxos.protocol.core.Replica;
@@ -243,7 +243,7 @@ final class CreationCostTest {
     assertEquals(2 * GROUPS, steps.count("Prepare"), steps.toString());
   }
 
-  private final class Counter implements Probe {
+  private final class Counter implements StepObserver {
     @Override
     public void stepped(int group, Replica replica, Event event, Ready ready) {
       Object cause = event instanceof Event.Received received ? received.message() : event;

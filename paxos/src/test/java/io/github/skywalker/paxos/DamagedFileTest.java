@@ -17,7 +17,7 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.backup.BackupManifest;
 import io.github.skywalker.paxos.backup.ClusterBackup;
-import io.github.skywalker.paxos.group.LifeLoop;
+import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.util.LogLines;
 import java.io.IOException;

@@ -16,7 +16,7 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Ready;
 import io.github.skywalker.paxos.protocol.core.Replica;
@@ -175,7 +175,7 @@ final class DiskFaultTest {
     Map<Integer, AtomicInteger> halts = Map.of(0, new AtomicInteger(), 1, new AtomicInteger());
     AtomicInteger unsynced = new AtomicInteger();
     cluster.probe =
-        new Probe() {
+        new StepObserver() {
           @Override
           public void stepped(int group, Replica replica, Event event, Ready ready) {
             if (event instanceof Event.Halt) {

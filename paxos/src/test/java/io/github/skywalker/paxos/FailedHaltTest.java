@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Ready;
 import io.github.skywalker.paxos.protocol.core.Replica;
@@ -51,7 +51,7 @@ final class FailedHaltTest {
   private void start(TestCluster cluster, Runnable atDecision) throws Exception {
     cluster.groupOptions = group -> group.onHalt((id, reason) -> told.add(reason));
     cluster.probe =
-        new Probe() {
+        new StepObserver() {
           @Override
           public void stepped(int group, Replica replica, Event event, Ready ready) {
             if (stepsFail || event instanceof Event.Halt) {

@@ -211,14 +211,14 @@ public final class HookedWorld implements World {
   }
 
   @Override
-  public List<? extends TaskLoop> crew(String owner, List<String> roles) {
-    List<TaskLoop> crew = new ArrayList<>(machine.crew(owner, roles));
-    for (int i = 0; i < crew.size(); i++) {
-      if (crew.get(i) instanceof RunLoop virtual) {
-        crew.set(i, new HookedLoop(roles.get(i), virtual));
+  public List<? extends TaskLoop> sharedLoops(String owner, List<String> roles) {
+    List<TaskLoop> shared = new ArrayList<>(machine.sharedLoops(owner, roles));
+    for (int i = 0; i < shared.size(); i++) {
+      if (shared.get(i) instanceof RunLoop virtual) {
+        shared.set(i, new HookedLoop(roles.get(i), virtual));
       }
     }
-    return crew;
+    return shared;
   }
 
   @Override

@@ -9,7 +9,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.VirtualClient;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Ready;
 import io.github.skywalker.paxos.protocol.core.Replica;
@@ -161,7 +161,7 @@ final class InstanceCostTest {
     return loses.test(message);
   }
 
-  private final class Counter implements Probe {
+  private final class Counter implements StepObserver {
     @Override
     public void stepped(int group, Replica replica, Event event, Ready ready) {
       Object cause = event instanceof Event.Received received ? received.message() : event;

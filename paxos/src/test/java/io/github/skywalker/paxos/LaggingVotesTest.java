@@ -9,7 +9,7 @@ import com.google.common.collect.SetMultimap;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Value;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.HeldInstances;
 import io.github.skywalker.paxos.protocol.core.Message;
@@ -45,8 +45,8 @@ final class LaggingVotesTest {
   private final SetMultimap<Integer, Long> noOps =
       Multimaps.synchronizedSetMultimap(HashMultimap.create());
 
-  private final Probe countVotes =
-      new Probe() {
+  private final StepObserver countVotes =
+      new StepObserver() {
         @Override
         public void stepped(int group, Replica replica, Event event, Ready ready) {
           if (event instanceof Event.Received received

@@ -11,7 +11,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StreamCheckpoint;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -88,7 +88,7 @@ public final class ManagedCluster implements AutoCloseable {
   public final Map<Integer, HookedWorld> worlds = new HashMap<>();
 
   /** Observes the nodes that have one of the {@link #worlds}. */
-  public Probe probe = Probe.NONE;
+  public StepObserver probe = StepObserver.NONE;
 
   /** The places whose nodes start as witnesses. */
   public Set<Integer> witnesses = Set.of();

@@ -20,7 +20,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.VirtualClient;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Ready;
 import io.github.skywalker.paxos.protocol.core.Replica;
@@ -145,7 +145,7 @@ final class ManagedFaultsTest {
     AtomicInteger faulty = new AtomicInteger(-1);
     cluster.managedOptions = managed -> managed.replaceAfter(Duration.ofSeconds(3));
     cluster.probe =
-        new Probe() {
+        new StepObserver() {
           @Override
           public void stepped(int id, Replica replica, Event event, Ready ready) {
             if (faulty.compareAndSet(id, -1)) {

@@ -14,7 +14,7 @@ import io.github.skywalker.api.Master;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Message;
 import io.github.skywalker.paxos.protocol.core.Ready;
@@ -185,7 +185,7 @@ final class MasterTest {
     cluster.groups = 12;
     Set<Integer> named = ConcurrentHashMap.newKeySet();
     cluster.probe =
-        new Probe() {
+        new StepObserver() {
           @Override
           public void stepped(int group, Replica replica, Event event, Ready ready) {
             if (ready.sends.stream().anyMatch(send -> send.message() instanceof Message.Succeed)) {

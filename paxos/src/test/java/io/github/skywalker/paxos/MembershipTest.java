@@ -18,7 +18,7 @@ import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Ready;
 import io.github.skywalker.paxos.protocol.core.Replica;
@@ -202,7 +202,7 @@ final class MembershipTest {
     CompletableFuture<Boolean> told = TestBed.future();
     TestCluster watched = new TestCluster(directory, 3, 3).withStableMasters();
     watched.probe =
-        new Probe() {
+        new StepObserver() {
           @Override
           public void stepped(int group, Replica replica, Event event, Ready ready) {
             if (!replica.prepared().isZero() && !replica.notVoting().isEmpty()) {

@@ -10,7 +10,7 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.simulation.CrashDisk.Operation;
@@ -218,7 +218,7 @@ final class MigrationKillsTest {
     world.loses = message -> left.get() < 0;
     Node node;
     try {
-      node = TestBed.current().start(options, world, Probe.NONE);
+      node = TestBed.current().start(options, world, StepObserver.NONE);
     } catch (IOException failed) {
       if (!KILLED.equals(Throwables.getRootCause(failed).getMessage())) {
         throw failed;

@@ -23,7 +23,7 @@ import io.github.skywalker.machine.OriginTable;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.network.BoundAddress;
 import io.github.skywalker.network.Network;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.core.Message;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
@@ -327,7 +327,7 @@ final class MutatedPeersTest {
                           .build())
                   .build(),
               this,
-              Probe.NONE);
+              StepObserver.NONE);
       for (int peer = 1; peer <= 2; peer++) {
         receiver.connected(MessageSamples.FOUNDING.find(peer).orElseThrow(), 1);
       }

@@ -14,7 +14,7 @@ import io.github.skywalker.client.VirtualClient;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.ApplyQueue;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.protocol.core.HeldInstances;
 import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.virtual.VirtualBed;
@@ -192,7 +192,7 @@ final class NodeBoundsTest {
     Map<Integer, Replica> replicas = new HashMap<>();
     cluster.worlds.put(0, new HookedWorld());
     cluster.probe =
-        new Probe() {
+        new StepObserver() {
           @Override
           public void recovered(int group, Replica replica) {
             replicas.put(group, replica);
@@ -244,7 +244,7 @@ final class NodeBoundsTest {
     cluster.stop(0);
     long[] votes = {0};
     cluster.probe =
-        new Probe() {
+        new StepObserver() {
           @Override
           public void recovered(int group, Replica replica) {
             votes[0] += replica.voteBytes();

@@ -20,7 +20,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Outcome;
 import io.github.skywalker.paxos.protocol.core.Ready;
@@ -252,7 +252,7 @@ final class NodeTest {
   void aFailedStepHaltsItsGroup() throws Exception {
     TestCluster cluster = cluster(1);
     cluster.probe =
-        new Probe() {
+        new StepObserver() {
           @Override
           public void stepped(int group, Replica replica, Event event, Ready ready) {
             if (event instanceof Event.Propose) {
@@ -273,7 +273,7 @@ final class NodeTest {
   void theDecisionsOfAFailedStepAreExecutedAndAnswered() throws Exception {
     TestCluster cluster = cluster(1);
     cluster.probe =
-        new Probe() {
+        new StepObserver() {
           @Override
           public void stepped(int group, Replica replica, Event event, Ready ready) {
             if (ready.outcomes.stream().anyMatch(NodeTest::decidesProposals)) {
@@ -298,7 +298,7 @@ final class NodeTest {
   void aFailedRemovalOfAGroupIsReported() throws Exception {
     TestCluster cluster = cluster(1);
     cluster.probe =
-        new Probe() {
+        new StepObserver() {
           @Override
           public void stepped(int group, Replica replica, Event event, Ready ready) {
             if (event instanceof Event.Drop) {

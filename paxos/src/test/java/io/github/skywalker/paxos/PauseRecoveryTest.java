@@ -8,7 +8,7 @@ import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.VirtualClient;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Ready;
 import io.github.skywalker.paxos.protocol.core.Replica;
@@ -110,7 +110,7 @@ final class PauseRecoveryTest {
                 .groupLoops(1)
                 .applyLoops(1);
     cluster.probe =
-        new Probe() {
+        new StepObserver() {
           @Override
           public void stepped(int group, Replica replica, Event event, Ready ready) {
             VirtualBed.work(stepTime);

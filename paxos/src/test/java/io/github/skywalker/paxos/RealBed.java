@@ -3,7 +3,7 @@ package io.github.skywalker.paxos;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.RequestId;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.runtime.SystemWorld;
 import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.util.Await;
@@ -41,7 +41,7 @@ enum RealBed implements TestBed {
   }
 
   @Override
-  public Node start(NodeOptions options, World world, Probe probe) throws IOException {
+  public Node start(NodeOptions options, World world, StepObserver probe) throws IOException {
     return new PaxosNode(PaxosNode.withNodeId(options, world), world, probe);
   }
 

@@ -15,7 +15,7 @@ import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.node.peers.OwnExclusion;
 import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.util.FreePorts;
@@ -76,7 +76,7 @@ final class RefusedProcessTest {
   void aNodeThatIsRefusedWhileOpeningItsGroupsHaltsThem() throws Exception {
     startRefused((cluster, excluded) ->
         cluster.probe =
-            new Probe() {
+            new StepObserver() {
               @Override
               public void recovered(int group, Replica replica) {
                 await(() -> excluded.getCount() == 0);

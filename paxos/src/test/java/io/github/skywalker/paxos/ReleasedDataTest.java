@@ -25,8 +25,8 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.OriginTable;
 import io.github.skywalker.machine.Skips;
-import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.group.checkpoint.IntactCheckpoint;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.node.NodeDirectory;
@@ -229,7 +229,7 @@ class ReleasedDataTest {
       }
       worlds.put(id, new HookedWorld());
       worlds.get(id).places = members;
-      nodes.put(id, new PaxosNode(options.build(), worlds.get(id), Probe.NONE));
+      nodes.put(id, new PaxosNode(options.build(), worlds.get(id), StepObserver.NONE));
     }
   }
 

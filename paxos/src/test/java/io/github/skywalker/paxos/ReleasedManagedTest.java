@@ -21,7 +21,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.backup.CatalogRecovery;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.backup.ManagedRestore;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.Releases;
@@ -193,7 +193,7 @@ class ReleasedManagedTest {
     for (NodeOptions options : all) {
       HookedWorld world = new HookedWorld();
       world.places = places;
-      nodes.add(new PaxosNode(options, world, Probe.NONE));
+      nodes.add(new PaxosNode(options, world, StepObserver.NONE));
     }
     for (Node node : nodes) {
       node.ready().get(60, SECONDS);

@@ -11,7 +11,7 @@ import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.VirtualClient;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Ready;
 import io.github.skywalker.paxos.protocol.core.Replica;
@@ -213,7 +213,7 @@ final class ReturnCostTest {
         .forEach(result -> assertEquals(Status.OK, result.join().status()));
   }
 
-  private final class Counter implements Probe {
+  private final class Counter implements StepObserver {
     boolean isDead;
 
     @Override

@@ -14,7 +14,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.simulation.CrashDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -103,7 +103,7 @@ final class SyncBoundaryTest {
                             .build())
                     .build(),
                 worlds.get(worlds.size() - 1).world,
-                Probe.NONE));
+                StepObserver.NONE));
       }
     }
   }

@@ -12,7 +12,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.BoundAddress;
 import io.github.skywalker.network.Network;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.paxos.simulation.SimulatedAddress;
 import io.github.skywalker.proto.Envelope;
@@ -114,7 +114,8 @@ final class TakeoverTest {
                     .maxElectionDelay(ELECTION_DELAY)
                     .build())
             .build();
-    nodes.put(self.nodeId(), new PaxosNode(options, new SteppedWorld(self, seed), Probe.NONE));
+    nodes.put(
+        self.nodeId(), new PaxosNode(options, new SteppedWorld(self, seed), StepObserver.NONE));
     for (Member other : MEMBERS) {
       if (other.nodeId() < self.nodeId()) {
         receivers.get(self.nodeId()).connected(other, 1);

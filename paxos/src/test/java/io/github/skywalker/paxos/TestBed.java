@@ -3,7 +3,7 @@ package io.github.skywalker.paxos;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.RequestId;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.util.Clock;
@@ -37,7 +37,7 @@ public interface TestBed {
   Node start(NodeOptions options) throws IOException;
 
   /** Starts a node in surroundings that wrap a {@link #world}. */
-  Node start(NodeOptions options, World world, Probe probe) throws IOException;
+  Node start(NodeOptions options, World world, StepObserver probe) throws IOException;
 
   /** Returns the implementation of a node. Waiting for its futures advances no virtual time. */
   PaxosNode inside(Node node);

@@ -12,7 +12,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.StateMachine;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.storage.disk.DurableFiles;
 import java.io.IOException;
@@ -172,7 +172,7 @@ public final class TestCluster implements AutoCloseable {
   UnaryOperator<NodeOptions.Builder> nodeOptions = node -> node;
 
   /** Observes the steps of all nodes. */
-  Probe probe = Probe.NONE;
+  StepObserver probe = StepObserver.NONE;
 
   /** The nodes that a follower follows; empty for members. */
   IntFunction<List<Member>> followed = node -> List.of();

@@ -16,7 +16,7 @@ import io.github.skywalker.network.BoundAddress;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.backup.BackupManifest;
 import io.github.skywalker.paxos.backup.ClusterBackup;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.paxos.simulation.SimulatedAddress;
 import io.github.skywalker.proto.Envelope;
@@ -62,7 +62,7 @@ final class VirtualCallsTest {
                     .groupType("notes", each -> each.machine(new TestCluster.Recorder()))
                     .build())
             .build();
-    node = new PaxosNode(PaxosNode.withNodeId(options, world), world, Probe.NONE);
+    node = new PaxosNode(PaxosNode.withNodeId(options, world), world, StepObserver.NONE);
     get(node.ready());
     group = get(node.control().catalog().createGroup("g", "notes", 1));
     assertEquals(Status.OK, get(node.propose(group, TestCluster.bytes("a"))).status());

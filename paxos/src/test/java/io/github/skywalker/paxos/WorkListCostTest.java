@@ -12,7 +12,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.VirtualClient;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
@@ -177,7 +177,7 @@ final class WorkListCostTest {
   private ManagedCluster start() throws IOException {
     ManagedCluster cluster = new ManagedCluster(directory, 3);
     cluster.probe =
-        new Probe() {
+        new StepObserver() {
           @Override
           public void visited(String list, int group) {
             visited.computeIfAbsent(group, none -> new TreeSet<>()).add(list);

@@ -4,6 +4,8 @@ import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.machine.Applier;
+import io.github.skywalker.paxos.group.loop.ReplicaParts;
+import io.github.skywalker.paxos.group.proposals.Proposals;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.StuckThreads;

@@ -7,6 +7,7 @@ import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
@@ -62,7 +63,7 @@ final class ChangeRequests implements ReconfigurableGroup {
   /**
    * Creates the requests of one group.
    *
-   * @param whyTooOld see {@link GroupVersions#whyTooOld}
+   * @param whyTooOld see {@code GroupVersions.whyTooOld}
    * @param step steps the replica of the group with an event; called on the group loop
    */
   ChangeRequests(

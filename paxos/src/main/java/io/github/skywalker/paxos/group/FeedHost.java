@@ -2,6 +2,8 @@ package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.machine.feed.FeedFiles;
 import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.paxos.group.services.NodeServices;
+import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.storage.checkpoint.FeedDirectory;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.SpillStore;

@@ -4,6 +4,7 @@ import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.network.Flow;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.group.services.NodeServices;
 import io.github.skywalker.paxos.protocol.core.Deliveries;
 import org.jspecify.annotations.Nullable;
 

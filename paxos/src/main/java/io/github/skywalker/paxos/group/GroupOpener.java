@@ -16,6 +16,10 @@ import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.group.checkpoint.IntactCheckpoint;
 import io.github.skywalker.paxos.group.checkpoint.LastValueMark;
 import io.github.skywalker.paxos.group.checkpoint.StoredSkips;
+import io.github.skywalker.paxos.group.life.StoredDispute;
+import io.github.skywalker.paxos.group.life.StoredStateCheck;
+import io.github.skywalker.paxos.group.log.LostRecords;
+import io.github.skywalker.paxos.group.services.NodeServices;
 import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.protocol.life.DisputeState;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
@@ -93,7 +97,7 @@ public final class GroupOpener {
   }
 
   /**
-   * Opens the group. It takes part once {@link GroupLoop#start} is called.
+   * Opens the group. It takes part once {@code GroupLoop.start} is called.
    *
    * @param isNew whether the group is created on the running node. If its state in the log cannot
    *     be read then, opening fails, since the group may have been removed from this node before.

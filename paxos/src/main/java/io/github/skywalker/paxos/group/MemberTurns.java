@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.paxos.group.checkpoint.TrialTurns;
+import io.github.skywalker.paxos.group.loop.ReplicaParts;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.proto.MachinesTold;

@@ -7,6 +7,10 @@ import io.github.skywalker.api.MachineVersion;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.group.loop.ReplicaParts;
+import io.github.skywalker.paxos.group.status.GroupView;
+import io.github.skywalker.paxos.group.status.ReplicaStatus;
+import io.github.skywalker.paxos.group.versions.GroupVersions;
 import io.github.skywalker.paxos.protocol.heartbeats.VersionReport;
 import io.github.skywalker.paxos.protocol.life.Copy;
 import io.github.skywalker.paxos.protocol.life.LifeView;
@@ -92,7 +96,7 @@ public final class ReadOnlyGroup implements GroupMembers {
     return new GroupCopies(parts).own();
   }
 
-  /** See {@link Comparisons#demand}. A comparison changes no state. */
+  /** See {@code Comparisons.demand}. A comparison changes no state. */
   public List<Integer> demandComparison(long instance) {
     return parts.comparisons().demand(instance);
   }

@@ -1,12 +1,13 @@
 /**
- * Runs one group on one node. {@link io.github.skywalker.paxos.group.Group} takes the requests of
- * users. {@link io.github.skywalker.paxos.group.GroupLoop} steps the replica of the group, and
- * connects it with the log and the network. {@link io.github.skywalker.paxos.group.OutcomeHandler}
- * passes decided values to the state machines.
+ * Runs one group on one node. {@link io.github.skywalker.paxos.group.Group} builds the parts of a
+ * replica, and takes the requests of users.
  *
- * <p>A group uses {@code checkpoint} for its checkpoints, and {@code digest} to compare its state
- * with that of other nodes. {@code feed} serves its events to subscribers. {@code copy} writes its
- * state into a new group.
+ * <p>Each subpackage has one job. {@code proposals} and {@code reads} take the calls. {@code loop}
+ * steps the replica, and passes chosen values to the state machines. {@code log} and {@code
+ * checkpoint} store them, and {@code versions} raises the group's version. {@code survey} and
+ * {@code digest} compare the state with that of other nodes, and {@code life} handles a state that
+ * is in doubt. {@code feed} serves events to subscribers. {@code copy} writes the state into a new
+ * group. All of them read {@code status}, and reach their node through {@code services}.
  *
  * <p>Internal: programs use {@code api} and {@code PaxosNode}.
  */

@@ -8,7 +8,7 @@ import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.CreationTurns;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.managed.GroupEndings.Meaning;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogCommands;

@@ -11,7 +11,7 @@ import io.github.skywalker.paxos.controllers.health.FactReader;
 import io.github.skywalker.paxos.controllers.health.HealthCheck;
 import io.github.skywalker.paxos.controllers.masters.LinkWatch;
 import io.github.skywalker.paxos.controllers.masters.MasterPreferences;
-import io.github.skywalker.paxos.group.ResultCounter;
+import io.github.skywalker.paxos.group.proposals.ResultCounter;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogLabels;
 import io.github.skywalker.paxos.managed.catalog.CatalogLoading;

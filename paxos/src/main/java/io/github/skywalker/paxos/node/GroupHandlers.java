@@ -4,7 +4,7 @@ import com.google.common.util.concurrent.Runnables;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.paxos.controllers.disk.WitnessLog;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.group.PeerEvents;
+import io.github.skywalker.paxos.group.services.PeerEvents;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Message;
 import io.github.skywalker.paxos.runtime.Mailbox;

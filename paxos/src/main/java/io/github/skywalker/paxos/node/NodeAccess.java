@@ -2,7 +2,7 @@ package io.github.skywalker.paxos.node;
 
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.World;
 import java.io.IOException;
@@ -21,7 +21,7 @@ public final class NodeAccess {
 
   /** Starts a node. */
   public interface Starter {
-    Parts start(NodeOptions options, World world, Probe probe) throws IOException;
+    Parts start(NodeOptions options, World world, StepObserver probe) throws IOException;
   }
 
   private static volatile @Nullable Starter starter;

@@ -14,22 +14,22 @@ import io.github.skywalker.paxos.controllers.masters.ClockWatch;
 import io.github.skywalker.paxos.controllers.masters.FirstMasters;
 import io.github.skywalker.paxos.controllers.masters.MasterBalancer;
 import io.github.skywalker.paxos.controllers.masters.TieBreaker;
-import io.github.skywalker.paxos.group.Announcer;
-import io.github.skywalker.paxos.group.CatalogFacts;
-import io.github.skywalker.paxos.group.CatchUpServer;
-import io.github.skywalker.paxos.group.ChosenVotes;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.group.GroupChanges;
 import io.github.skywalker.paxos.group.HeartbeatState;
-import io.github.skywalker.paxos.group.NodeServices;
-import io.github.skywalker.paxos.group.PeerEvents;
-import io.github.skywalker.paxos.group.Probe;
-import io.github.skywalker.paxos.group.ProposalCheck;
-import io.github.skywalker.paxos.group.ReadExchange;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
-import io.github.skywalker.paxos.group.ResultCounter;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointTransport;
 import io.github.skywalker.paxos.group.checkpoint.FetchProgress;
+import io.github.skywalker.paxos.group.log.CatchUpServer;
+import io.github.skywalker.paxos.group.proposals.ProposalCheck;
+import io.github.skywalker.paxos.group.proposals.ResultCounter;
+import io.github.skywalker.paxos.group.services.Announcer;
+import io.github.skywalker.paxos.group.services.CatalogFacts;
+import io.github.skywalker.paxos.group.services.ChosenVotes;
+import io.github.skywalker.paxos.group.services.GroupChanges;
+import io.github.skywalker.paxos.group.services.NodeServices;
+import io.github.skywalker.paxos.group.services.PeerEvents;
+import io.github.skywalker.paxos.group.services.ReadExchange;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.protocol.core.ElectionLimit;
 import io.github.skywalker.paxos.protocol.core.LagBudget;
 import io.github.skywalker.paxos.runtime.NodeResources;
@@ -81,7 +81,7 @@ public final class NodeGroups {
    *
    * @param open an empty map, to which this stage adds the open groups by their ids
    */
-  public NodeGroups(NodeResources resources, NodePeers peers, OpenGroups open, Probe probe)
+  public NodeGroups(NodeResources resources, NodePeers peers, OpenGroups open, StepObserver probe)
       throws IOException {
     NodeOptions options = resources.options();
     Clock clock = resources.clock();

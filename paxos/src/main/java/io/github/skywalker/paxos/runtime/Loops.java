@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A proposal is delayed each time it passes to another thread. So if there is only one group
  * loop, it also serves the network. If there are several, the network has a loop of its own, so
- * that no group waits for the connections of others. The loops for machines and callbacks form a
- * crew: the thread that has run a machine also runs the callbacks, unless the next value already
+ * that no group waits for the connections of others. The loops for machines and callbacks share
+ * threads: the thread that has run a machine also runs the callbacks, unless the next value already
  * waits for the machine.
  *
- * <p>Under light load, the network thread runs the log, the groups and the crew itself: see {@link
- * io.github.skywalker.util.InlineRunner}.
+ * <p>Under light load, the network thread runs the log, the groups and the shared loops itself: see
+ * {@link io.github.skywalker.util.InlineRunner}.
  *
  * <p>The loops that call machines, snapshots, digests and types are shared through {@link Lanes},
  * so that a call which blocks delays only its own group.
@@ -76,7 +76,7 @@ public final class Loops implements AutoCloseable {
   private final List<RunLoop> groups = new ArrayList<>();
   private final List<Mailbox> mailboxes = new ArrayList<>();
   private final List<LogHandoff> logHandoffs = new ArrayList<>();
-  private final List<? extends TaskLoop> crew;
+  private final List<? extends TaskLoop> sharedLoops;
   private final List<Lanes> apply = new ArrayList<>();
 
   private final RunLoop background;
@@ -146,13 +146,13 @@ public final class Loops implements AutoCloseable {
       roles.add("apply-" + i);
     }
     roles.add("callbacks");
-    this.crew = world.crew(name, roles);
-    List<? extends TaskLoop> homes = crew.subList(0, options.applyLoops());
+    this.sharedLoops = world.sharedLoops(name, roles);
+    List<? extends TaskLoop> homes = sharedLoops.subList(0, options.applyLoops());
     for (int i = 0; i < homes.size(); i++) {
       apply.add(new Lanes(name + "-machines", homes.get(i), MACHINE_LIMITS, node));
     }
 
-    this.callbackLoop = crew.get(options.applyLoops());
+    this.callbackLoop = sharedLoops.get(options.applyLoops());
     this.callbacks = options.callbackExecutor().map(this::withFallback).orElse(callbackLoop);
   }
 
@@ -426,7 +426,7 @@ public final class Loops implements AutoCloseable {
    * @param nanos the time after which a thread is replaced
    */
   public void replaceStuckThreads(long nanos) {
-    for (TaskLoop loop : crew) {
+    for (TaskLoop loop : sharedLoops) {
       boolean isStuck = !awaitUninterruptibly(passed(List.of(loop)), nanos);
       apply.forEach(lanes -> lanes.overtake(nanos));
       if (isStuck) {

@@ -12,11 +12,11 @@ import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.index.LevelDbIndex;
 import io.github.skywalker.storage.index.SegmentIndex;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.Crew;
 import io.github.skywalker.util.Descriptors;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.OnDemandLoop;
 import io.github.skywalker.util.RunLoop;
+import io.github.skywalker.util.SharedLoops;
 import io.github.skywalker.util.TaskLoop;
 import io.github.skywalker.util.ThreadLoop;
 import java.io.IOException;
@@ -70,10 +70,10 @@ public final class SystemWorld implements World {
   }
 
   @Override
-  public List<TaskLoop> crew(String owner, List<String> roles) {
-    List<TaskLoop> crew = Crew.start(owner + "-machines", roles.size());
-    guests.addAll(crew);
-    return crew;
+  public List<TaskLoop> sharedLoops(String owner, List<String> roles) {
+    List<TaskLoop> shared = SharedLoops.start(owner + "-machines", roles.size());
+    guests.addAll(shared);
+    return shared;
   }
 
   @Override

@@ -43,7 +43,7 @@ public interface World {
    * @param owner the first part of the names of the loops
    * @param roles the second part of the name of each loop
    */
-  default List<? extends TaskLoop> crew(String owner, List<String> roles) {
+  default List<? extends TaskLoop> sharedLoops(String owner, List<String> roles) {
     return roles.stream().map(role -> loop(owner + "-" + role)).toList();
   }
 

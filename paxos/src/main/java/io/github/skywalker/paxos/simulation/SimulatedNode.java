@@ -11,8 +11,8 @@ import io.github.skywalker.network.FlowControl;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.group.Probe;
-import io.github.skywalker.paxos.group.Proposals;
+import io.github.skywalker.paxos.group.proposals.Proposals;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.node.NodeAccess;
 import io.github.skywalker.paxos.runtime.NodeStorage;
 import io.github.skywalker.paxos.runtime.World;
@@ -102,7 +102,7 @@ public final class SimulatedNode {
   }
 
   /** Starts the node. Its recovery ends before the call returns. */
-  public static SimulatedNode start(NodeOptions options, Surroundings under, Probe probe)
+  public static SimulatedNode start(NodeOptions options, Surroundings under, StepObserver probe)
       throws IOException {
     Reflection.initialize(PaxosNode.class);
     return new SimulatedNode(NodeAccess.starter().start(options, under, probe));

@@ -1,7 +1,10 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.paxos.group.proposals.ProposalCheck;
+import io.github.skywalker.paxos.group.status.GroupView;
+
 /** A master whose machines do not lag. */
-record Leading(GroupView viewForUsers, long roundTripNanos) implements ProposalCheck.Facts {
+public record Leading(GroupView viewForUsers, long roundTripNanos) implements ProposalCheck.Facts {
 
   Leading(GroupView viewForUsers) {
     this(viewForUsers, 0);

@@ -10,7 +10,7 @@ import io.github.skywalker.api.Shards;
 import io.github.skywalker.network.VirtualPorts;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.paxos.TestBed;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.node.NodeAccess;
 import io.github.skywalker.paxos.node.NodeShutdown;
 import io.github.skywalker.paxos.runtime.World;
@@ -103,11 +103,11 @@ public final class VirtualBed implements TestBed {
 
   @Override
   public Node start(NodeOptions options) throws IOException {
-    return start(options, world(), Probe.NONE);
+    return start(options, world(), StepObserver.NONE);
   }
 
   @Override
-  public Node start(NodeOptions options, World world, Probe probe) throws IOException {
+  public Node start(NodeOptions options, World world, StepObserver probe) throws IOException {
     Reflection.initialize(PaxosNode.class);
     NodeAccess.Parts parts = NodeAccess.starter().start(options, world, probe);
     Node node = (Node) new AwaitableCalls(parts.api(), timeline).proxy();

@@ -242,10 +242,23 @@ class ArchitectureTest {
     assertEquals(List.of(), rules.cycles());
   }
 
-  @Test
-  void thePartsOfAGroupUseEachOtherInNoCycle() {
-    assertTrue(classes.containPackage(ROOT + "paxos.group"));
-    assertEquals(List.of(), rules.cyclesOfClassesIn(ROOT + "paxos.group"));
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        ".life",
+        ".log",
+        ".loop",
+        ".proposals",
+        ".reads",
+        ".services",
+        ".status",
+        ".survey",
+        ".versions"
+      })
+  void thePartsOfAGroupUseEachOtherInNoCycle(String part) {
+    assertTrue(classes.containPackage(ROOT + "paxos.group" + part));
+    assertEquals(List.of(), rules.cyclesOfClassesIn(ROOT + "paxos.group" + part));
   }
 
   @Test

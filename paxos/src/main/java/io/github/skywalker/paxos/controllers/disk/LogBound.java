@@ -2,10 +2,10 @@ package io.github.skywalker.paxos.controllers.disk;
 
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.group.checkpoint.LogCleaner;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
@@ -42,7 +42,7 @@ final class LogBound {
   private final Clock clock;
   private final Map<Integer, Group> groups;
   private final CheckpointTurns turns;
-  private final Probe probe;
+  private final StepObserver probe;
   private final long leastBytes;
   private final long bytesAtStart;
   private final long startedAt;
@@ -58,7 +58,10 @@ final class LogBound {
   private boolean hasWarned;
 
   LogBound(
-      NodeResources resources, Map<Integer, Group> groups, CheckpointTurns turns, Probe probe) {
+      NodeResources resources,
+      Map<Integer, Group> groups,
+      CheckpointTurns turns,
+      StepObserver probe) {
     this.options = resources.options();
     this.labels = resources.labels();
     this.store = resources.storage().log();

@@ -7,7 +7,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.controllers.health.FactReader;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
-import io.github.skywalker.paxos.group.WitnessRetention;
+import io.github.skywalker.paxos.group.services.WitnessRetention;
 import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
 import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
 import io.github.skywalker.paxos.protocol.life.Copy;

@@ -12,7 +12,7 @@ import io.github.skywalker.api.NodeStatistics.Log;
 import io.github.skywalker.api.NodeStatistics.Queue;
 import io.github.skywalker.api.NodeStatistics.Repairs;
 import io.github.skywalker.network.Network;
-import io.github.skywalker.paxos.group.NodeServices;
+import io.github.skywalker.paxos.group.services.NodeServices;
 import io.github.skywalker.paxos.runtime.CountingObserver;
 import io.github.skywalker.paxos.runtime.LogObserver;
 import io.github.skywalker.paxos.runtime.NodeResources;

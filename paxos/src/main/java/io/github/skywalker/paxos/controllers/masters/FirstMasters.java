@@ -2,8 +2,8 @@ package io.github.skywalker.paxos.controllers.masters;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Membership;
-import io.github.skywalker.paxos.group.FounderTurns;
-import io.github.skywalker.paxos.group.PeerFacts;
+import io.github.skywalker.paxos.group.services.FounderTurns;
+import io.github.skywalker.paxos.group.services.PeerFacts;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;

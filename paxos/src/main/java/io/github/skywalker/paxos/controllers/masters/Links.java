@@ -1,7 +1,7 @@
 package io.github.skywalker.paxos.controllers.masters;
 
 import io.github.skywalker.api.Member;
-import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.group.status.GroupView;
 import java.util.List;
 import java.util.Set;
 

@@ -1,7 +1,7 @@
 package io.github.skywalker.paxos.controllers.masters;
 
-import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
+import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.runtime.changes.Tally;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.github.skywalker.paxos.controllers.masters;
 
 import com.google.common.collect.Iterables;
-import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
+import io.github.skywalker.paxos.group.status.GroupView;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -6,7 +6,7 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Timestamp;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Labels;

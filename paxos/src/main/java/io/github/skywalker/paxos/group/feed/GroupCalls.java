@@ -13,7 +13,7 @@ import io.github.skywalker.machine.MachineFeed;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.network.feed.FeedCodec;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.group.Reading;
+import io.github.skywalker.paxos.group.reads.DeferredRead;
 import io.github.skywalker.proto.ConsumerPosition;
 import io.github.skywalker.proto.EventPosition;
 import io.github.skywalker.proto.FeedAnswer;
@@ -56,7 +56,8 @@ public final class GroupCalls {
    * @param known the other fields of the answer
    * @throws IllegalArgumentException if the group has no feed
    */
-  public static Supplier<Reading<byte[]>> question(Group group, FeedCall call, FeedAnswer known) {
+  public static Supplier<DeferredRead<byte[]>> question(
+      Group group, FeedCall call, FeedAnswer known) {
     GroupCalls calls = new GroupCalls(group);
     return calls.ifActive(() -> calls.ask(call.getQuery(), known));
   }
@@ -154,7 +155,7 @@ public final class GroupCalls {
   }
 
   /** Thread: apply loop, so that the position belongs to the state that is asked. */
-  private Reading<byte[]> ask(FeedCall.Query query, FeedAnswer known) {
+  private DeferredRead<byte[]> ask(FeedCall.Query query, FeedAnswer known) {
     FeedAnswer.Builder answer = known.toBuilder().setNewest(feed.events().newest());
     return group
         .reads()

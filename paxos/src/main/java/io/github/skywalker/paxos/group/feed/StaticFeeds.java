@@ -14,7 +14,7 @@ import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Watches;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.FeedCall;

@@ -1,7 +1,7 @@
 package io.github.skywalker.paxos.managed.catalog;
 
 import io.github.skywalker.machine.MachineVersions;
-import io.github.skywalker.paxos.group.CatalogFacts;
+import io.github.skywalker.paxos.group.services.CatalogFacts;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.TypeMachines;

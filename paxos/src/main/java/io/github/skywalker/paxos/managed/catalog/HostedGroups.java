@@ -2,8 +2,8 @@ package io.github.skywalker.paxos.managed.catalog;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Membership;
-import io.github.skywalker.paxos.group.CatalogFacts;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.services.CatalogFacts;
 import io.github.skywalker.proto.LoggedVotes;
 import java.util.List;
 import java.util.SortedSet;

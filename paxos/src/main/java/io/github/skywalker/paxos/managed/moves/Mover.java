@@ -11,7 +11,7 @@ import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Members;

@@ -14,7 +14,7 @@ import io.github.skywalker.network.requests.NodeInfoCodec;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.group.Reading;
+import io.github.skywalker.paxos.group.reads.DeferredRead;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.NewGroups;
 import io.github.skywalker.paxos.managed.messages.MessageReceiver;
@@ -85,7 +85,7 @@ final class CallRequests {
             : OptionalInt.of(request.machine());
     QueryAnswers answers =
         new QueryAnswers(this, attempts, from, request, row, group, sender.maxOutputBytes());
-    Function<byte[], Reading<byte[]>> asked;
+    Function<byte[], DeferredRead<byte[]>> asked;
     try {
       asked = group.reads().questions(machine);
     } catch (NodeException absent) {

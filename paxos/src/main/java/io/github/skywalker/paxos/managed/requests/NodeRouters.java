@@ -11,7 +11,7 @@ import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.network.requests.RequestSender;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Watches;
-import io.github.skywalker.paxos.group.ResultCounter;
+import io.github.skywalker.paxos.group.proposals.ResultCounter;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.messages.MessageCalls;
 import io.github.skywalker.paxos.runtime.Loops;

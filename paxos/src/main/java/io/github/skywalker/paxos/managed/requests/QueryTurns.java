@@ -9,8 +9,8 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.CallRequest;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.group.LibraryQuery;
-import io.github.skywalker.paxos.group.Reading;
+import io.github.skywalker.paxos.group.reads.DeferredRead;
+import io.github.skywalker.paxos.group.reads.LibraryQuery;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.HeldBytes;
 import java.util.ArrayList;
@@ -82,7 +82,7 @@ final class QueryTurns {
       CallRequest request,
       Group group,
       ReadConsistency consistency,
-      Supplier<Reading<byte[]>> query) {
+      Supplier<DeferredRead<byte[]>> query) {
     CompletableFuture<Object> answer = new CompletableFuture<>();
     Answers completes =
         (index, found, failure) -> {
@@ -101,7 +101,7 @@ final class QueryTurns {
       CallRequest request,
       Group group,
       ReadConsistency consistency,
-      IntFunction<Reading<byte[]>> queries,
+      IntFunction<DeferredRead<byte[]>> queries,
       Answers answers) {
     Object sender = from.isClient() ? from.connection() : from;
     Asked asked = new Asked(from, sender, request, group, consistency, queries, answers);
@@ -119,7 +119,7 @@ final class QueryTurns {
       CallRequest request,
       Group group,
       ReadConsistency consistency,
-      IntFunction<Reading<byte[]>> queries,
+      IntFunction<DeferredRead<byte[]>> queries,
       Answers answers) {}
 
   /** One query. Each run begins a new read, so the answer is at least as recent as required. */
@@ -139,8 +139,8 @@ final class QueryTurns {
     }
 
     @Override
-    public Reading<Object> call() {
-      Reading<byte[]> reading = asked.queries.apply(index);
+    public DeferredRead<Object> call() {
+      DeferredRead<byte[]> reading = asked.queries.apply(index);
       boolean isCaptured = reading.release() != null;
       return reading.then(machine ->
           asked.from.isGone() || mustWait(this)

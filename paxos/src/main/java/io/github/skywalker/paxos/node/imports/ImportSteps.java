@@ -15,7 +15,7 @@ import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.TypeDescription;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.group.GroupVersions;
+import io.github.skywalker.paxos.group.versions.GroupVersions;
 import io.github.skywalker.paxos.managed.CatalogImports;
 import io.github.skywalker.paxos.node.GroupRegistry;
 import io.github.skywalker.paxos.node.imports.ImportDirectory.Note;

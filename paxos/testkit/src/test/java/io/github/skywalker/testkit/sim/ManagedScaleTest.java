@@ -10,7 +10,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.NodeOptions;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.simulation.Draws;
 import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.testkit.sim.checks.Evenness;
@@ -144,7 +144,7 @@ class ManagedScaleTest {
                     judge,
                     draws,
                     ManagedScaleTest::options,
-                    process -> Probe.NONE))
+                    process -> StepObserver.NONE))
             .toList();
     report(
         "%d nodes, %d groups; messages take %d µs, and syncs up to %d µs",

@@ -1,7 +1,7 @@
 package io.github.skywalker.testkit.sim.checks;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Outcome;
 import io.github.skywalker.paxos.protocol.core.Ready;
@@ -151,10 +151,10 @@ public final class Oracle {
    * Returns a watcher for one process of a node. A node that has lost its disk is no longer an
    * acceptor, so its process is not checked. Neither are the processes of a {@code Script}.
    */
-  public Probe watch(SimProcess process) {
+  public StepObserver watch(SimProcess process) {
     Host host = process.host();
     boolean isChecked = !host.mustNotVote() && !host.swarm().seed.scenario().isScripted();
-    return new Probe() {
+    return new StepObserver() {
       @Override
       public void recovered(int group, Replica replica) {
         if (isChecked && observes(group)) {

@@ -2,7 +2,7 @@ package io.github.skywalker.testkit.sim.world;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeOptions;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.simulation.SimulatedNode;
 import io.github.skywalker.simulation.CrashDisk;
 import io.github.skywalker.simulation.Draws;
@@ -45,7 +45,7 @@ public final class Host {
 
   private final HostClock clock;
   private final Function<SimProcess, NodeOptions> options;
-  private final Function<SimProcess, Probe> watchers;
+  private final Function<SimProcess, StepObserver> watchers;
   private final TreeSet<Integer> groups = new TreeSet<>();
 
   /** The tasks that wait for the paused process to resume. */
@@ -107,7 +107,7 @@ public final class Host {
       Judge judge,
       Draws draws,
       Function<SimProcess, NodeOptions> options,
-      Function<SimProcess, Probe> watchers) {
+      Function<SimProcess, StepObserver> watchers) {
     this.id = id;
     this.nodeId = id;
     this.swarm = swarm;

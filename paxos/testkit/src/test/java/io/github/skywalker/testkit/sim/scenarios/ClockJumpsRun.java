@@ -5,7 +5,7 @@ import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.StateMachine;
-import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.simulation.Draws;
 import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.testkit.sim.world.CheckpointForger;
@@ -52,7 +52,8 @@ public final class ClockJumpsRun {
     Fabric fabric = new Fabric(scheduler, conditions, trace, figures, judge, forger);
     List<Host> hosts = new ArrayList<>();
     for (int id = 1; id <= swarm.founders; id++) {
-      hosts.add(new Host(id, swarm, fabric, judge, draws, this::options, process -> Probe.NONE));
+      hosts.add(
+          new Host(id, swarm, fabric, judge, draws, this::options, process -> StepObserver.NONE));
     }
     script = new Script(swarm, fabric, hosts, draws.of("script"), scheduler::step);
     jumps = new ClockJumps(script);

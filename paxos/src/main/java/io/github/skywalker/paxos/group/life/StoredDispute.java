@@ -1,0 +1,43 @@
+package io.github.skywalker.paxos.group.life;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.github.skywalker.paxos.group.status.DisputeCodec;
+import io.github.skywalker.paxos.protocol.life.DisputeState;
+import io.github.skywalker.paxos.protocol.life.StateFault;
+import io.github.skywalker.proto.DisputeRecord;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.storage.disk.DamagedException;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The file with the {@link DisputeState} of a replica. Thread: one that may block. */
+public final class StoredDispute {
+  private static final Logger log = LoggerFactory.getLogger(StoredDispute.class);
+
+  private StoredDispute() {}
+
+  /** Reads the file. A repair that version 0.5.0 has begun for a digest becomes a dispute. */
+  public static DisputeState read(GroupCheckpoints kept) throws IOException {
+    if (StateFault.OUTVOTED_MARK.equals(kept.markers().damagedFile())) {
+      write(kept, DisputeState.UNKNOWN);
+      kept.markers().forgetDamage();
+    }
+    try {
+      byte[] content = kept.markers().differentStates().read();
+      return content.length == 0
+          ? DisputeState.NONE
+          : DisputeCodec.read(DisputeRecord.parseFrom(content));
+    } catch (DamagedException | InvalidProtocolBufferException damaged) {
+      log.warn(
+          "Group {}: the record of its disputes is damaged, so its state counts as disputed: {}.",
+          kept.label(),
+          damaged.getMessage());
+      return DisputeState.UNKNOWN;
+    }
+  }
+
+  static void write(GroupCheckpoints kept, DisputeState state) throws IOException {
+    kept.markers().differentStates().write(DisputeCodec.write(state).toByteArray());
+  }
+}

@@ -1,0 +1,480 @@
+package io.github.skywalker.paxos.group.survey;
+
+import com.google.protobuf.ByteString;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.machine.Applier;
+import io.github.skywalker.machine.MachineFailure;
+import io.github.skywalker.machine.MalformedValueException;
+import io.github.skywalker.machine.Skip;
+import io.github.skywalker.machine.Skips;
+import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.group.checkpoint.CheckpointScheduler;
+import io.github.skywalker.paxos.group.services.NodeServices;
+import io.github.skywalker.paxos.group.status.DisputeCodec;
+import io.github.skywalker.paxos.group.status.GroupView;
+import io.github.skywalker.paxos.group.status.LifeLoop;
+import io.github.skywalker.paxos.group.status.ReplicaStatus;
+import io.github.skywalker.paxos.protocol.life.Decision;
+import io.github.skywalker.paxos.protocol.life.DisputeState;
+import io.github.skywalker.paxos.protocol.life.Evidence;
+import io.github.skywalker.paxos.protocol.life.LifeEvent;
+import io.github.skywalker.paxos.protocol.life.LifeView;
+import io.github.skywalker.paxos.protocol.life.Survey;
+import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.paxos.runtime.Inquiries;
+import io.github.skywalker.paxos.runtime.codec.MessageCodec.MalformedMessageException;
+import io.github.skywalker.proto.CheckpointWanted;
+import io.github.skywalker.proto.DisputeRecord;
+import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.MachinesAsked;
+import io.github.skywalker.proto.MachinesTold;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the other replicas of a group how far their machines have come, and answers their questions.
+ * The answers also carry the skipped commands. Questions and answers spread a dispute and its
+ * decision. Rules K2, K4, K7, H8, H12, H14.
+ *
+ * <p>Thread: group loop, unless a method says otherwise.
+ */
+public final class ReplicaSurvey {
+
+  /** The part of the replica that is created after the survey. */
+  public interface Host {
+    /** Returns null if the node keeps its data in memory. */
+    @Nullable CheckpointScheduler checkpoints();
+  }
+
+  /** The longest wait for a node that sends heartbeats. */
+  private static final long PATIENCE_NANOS = 2_000_000_000L;
+
+  private final GroupContext context;
+  private final NodeServices services;
+  private final NodeServices.Peers peers;
+  private final ReplicaStatus status;
+  private final LifeLoop life;
+  private final Applier applier;
+  private final Host host;
+
+  /** Null until the first survey. Thread: group loop. */
+  private @Nullable Inquiries<MachinesTold> inquiries;
+
+  /** Null until a call waits between two surveys. */
+  private @Nullable CompletableFuture<Void> ended;
+
+  /** The checkpoint that a deciding node waits for; null if there is none. */
+  private @Nullable CompletableFuture<Long> saving;
+
+  public ReplicaSurvey(
+      GroupContext context,
+      NodeServices services,
+      ReplicaStatus status,
+      LifeLoop life,
+      Applier applier,
+      Host host) {
+    this.host = host;
+    this.context = context;
+    this.services = services;
+    this.peers = services.peers();
+    this.status = status;
+    this.life = life;
+    this.applier = applier;
+  }
+
+  public StoredWaits waits() {
+    return new StoredWaits(context, services, status, life);
+  }
+
+  /* Questions. */
+
+  /** Asks the members and followers, and passes on their answers by node id. */
+  public void ask(Consumer<SortedMap<Integer, MachinesTold>> then) {
+    waits().forgetGone();
+    ask(this::runningReplicas, then);
+  }
+
+  /** Asks some nodes, and passes on their answers by node id. */
+  public void ask(
+      Supplier<? extends Collection<Integer>> nodes,
+      Consumer<SortedMap<Integer, MachinesTold>> then) {
+    ask(nodes, MachinesAsked.getDefaultInstance(), then);
+  }
+
+  /** Like {@link #ask(Consumer)}, and no replica tries its failed command for a time. Rule K3. */
+  public void askBeforeSkip(Consumer<SortedMap<Integer, MachinesTold>> then) {
+    ask(this::runningReplicas, MachinesAsked.newBuilder().setPlansSkip(true).build(), then);
+  }
+
+  /** Like {@link #ask(Consumer)}, and also asks the witnesses among the members. Rule H14. */
+  public void askWithWitnesses(Consumer<SortedMap<Integer, MachinesTold>> then) {
+    ask(
+        () -> {
+          Set<Integer> nodes = runningReplicas();
+          status.roles().witnesses().stream()
+              .filter(node -> node != context.node() && peers.facts().isUp(node))
+              .forEach(nodes::add);
+          return nodes;
+        },
+        then);
+  }
+
+  /**
+   * Asks one replica, which may be this one, for a checkpoint of an instance or a later one. Rule
+   * H12.
+   *
+   * @param then gets the answer at once, and null if there is none
+   */
+  public void askToSave(int node, long instance, Consumer<@Nullable MachinesTold> then) {
+    MachinesAsked question = MachinesAsked.newBuilder().setSavesFrom(instance).build();
+    if (node == context.node()) {
+      then.accept(answer(question).build());
+    } else {
+      ask(() -> List.of(node), question, answers -> then.accept(answers.get(node)));
+    }
+  }
+
+  /**
+   * Makes a survey if another replica has carried out other decisions. Thread: any.
+   *
+   * @param mailbox runs a task on the group loop, or drops it; the next digests then cause the
+   *     survey
+   */
+  public void compareRound(int round, Executor mailbox) {
+    if (!context.isWitness() && round != life.view().dispute().decision().round()) {
+      mailbox.execute(() -> ask(answers -> {}));
+    }
+  }
+
+  private void ask(
+      Supplier<? extends Collection<Integer>> nodes,
+      MachinesAsked question,
+      Consumer<SortedMap<Integer, MachinesTold>> then) {
+    long pause = Math.min(context.options().retryPeriod().toNanos(), PATIENCE_NANOS);
+    if (inquiries == null) {
+      inquiries =
+          new Inquiries<>(context.loop(), context.clock(), services.resources().storage().boot());
+    }
+    inquiries.ask(
+        nodes,
+        (node, id) ->
+            send(
+                node,
+                Envelope.newBuilder()
+                    .setMachinesAsked(
+                        question.toBuilder()
+                            .setId(id)
+                            .setWaitsAt(waitsAt())
+                            .setDispute(DisputeCodec.write(life.view().dispute())))),
+        Inquiries.Timing.repeated(PATIENCE_NANOS, pause),
+        result -> then.accept(result.answers()));
+  }
+
+  /** The catalog ends a replica that fails alone, so no replica keeps its log for one. */
+  private long waitsAt() {
+    LifeView now = life.view();
+    MachineFailure failure = now.failure();
+    return now.isWaiting() && failure != null && context.options().id() != Catalog.GROUP
+        ? failure.instance()
+        : 0;
+  }
+
+  /** Returns the other running nodes with a replica that executes commands. */
+  private Set<Integer> runningReplicas() {
+    GroupView view = status.view();
+    Set<Integer> nodes = new TreeSet<>(view.peers().keySet());
+    view.membership().members().forEach(member -> nodes.add(member.nodeId()));
+    nodes.addAll(life.view().dispute().waiters().nodes());
+    nodes.removeIf(node ->
+        node == context.node() || peers.grants().isWitness(node) || !peers.facts().isUp(node));
+    return nodes;
+  }
+
+  /** Converts answers for the life of the replica. Thread: any. */
+  public static Survey read(Map<Integer, MachinesTold> answers) {
+    SortedMap<Integer, Survey.Answer> read = new TreeMap<>();
+    answers.forEach((node, answer) -> read.put(node, read(answer)));
+    return new Survey(read);
+  }
+
+  public static Survey.Answer read(MachinesTold answer) {
+    Survey.Machines machines =
+        switch (answer.getState()) {
+          case RUNNING ->
+              DisputeCodec.read(answer.getDispute()).isOutvoted()
+                  ? Survey.Machines.OUTVOTED
+                  : Survey.Machines.RUNNING;
+          case FAILED -> Survey.Machines.FAILED;
+          case HALTED -> Survey.Machines.ENDED;
+          case OUTDATED, UNRECOGNIZED -> Survey.Machines.OUTDATED;
+        };
+    return new Survey.Answer(
+        machines,
+        answer.getAppliedUpTo(),
+        answer.getChosenUpTo(),
+        answer.getDeletedUpTo(),
+        answer.getFailedAt(),
+        answer.getMayDelete(),
+        answer.getDispute().hasEvidence());
+  }
+
+  /**
+   * Asks whether the machines of a full replica have executed an instance, and have failed nowhere
+   * unless this replica has too. Thread: any.
+   */
+  public CompletableFuture<Boolean> keepsUp(int node, long instance) {
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    context
+        .loop()
+        .execute(() -> ask(answers -> result.complete(keepsUp(answers.get(node), instance))));
+    return result;
+  }
+
+  private boolean keepsUp(@Nullable MachinesTold answer, long instance) {
+    if (answer == null || answer.getAppliedUpTo() < instance) {
+      return false;
+    }
+    MachineFailure own = life.view().failure();
+    return answer.getState() == MachinesTold.State.RUNNING
+        || (answer.getState() == MachinesTold.State.FAILED
+            && own != null
+            && own.instance() == answer.getFailedAt());
+  }
+
+  /** See {@code CatchUpServer.Offers}. Thread: any. */
+  public void unlessLogIsKept(int node, long from, Runnable offer, Executor later) {
+    if (from == 1 || !waits().mayInclude(node, runningReplicas())) {
+      offer.run();
+      return;
+    }
+    Consumer<SortedMap<Integer, MachinesTold>> done =
+        answers -> {
+          SurveyedWaits known = new SurveyedWaits(life.view().dispute(), answers);
+          if (!known.mayKeepLogFor(node, from, context.node(), status.roles().full())) {
+            later.execute(offer);
+          }
+        };
+    context.loop().execute(() -> ask(done));
+  }
+
+  /** Asks a node to offer a checkpoint of an instance, or of a later one. */
+  public void askForCheckpoint(int node, long instance) {
+    send(
+        node,
+        Envelope.newBuilder()
+            .setCheckpointWanted(CheckpointWanted.newBuilder().setInstance(instance)));
+  }
+
+  /** Ends all rounds with the answers so far, because the group ends. */
+  public void end() {
+    if (inquiries != null) {
+      inquiries.stopAll();
+    }
+    if (ended != null) {
+      ended.complete(null);
+    }
+  }
+
+  /** Runs a task at {@link #end}. */
+  public void whenEnded(Runnable task) {
+    ended = ended == null ? new CompletableFuture<>() : ended;
+    var _ = ended.thenRun(task);
+  }
+
+  /* Messages. */
+
+  /**
+   * Takes a question or an answer. Thread: any.
+   *
+   * @param mailbox runs a task on the group loop, or drops it; the survey then asks again
+   */
+  public void received(int node, Envelope message, Executor mailbox)
+      throws MalformedMessageException {
+    if (message.hasMachinesAsked()) {
+      mailbox.execute(() -> answer(node, message.getMachinesAsked()));
+      return;
+    }
+    MachinesTold answer = message.getMachinesTold();
+    Runnable learning = learning(answer.getSkips());
+    mailbox.execute(() -> {
+      learning.run();
+      learn(answer.getDispute());
+      if (inquiries != null) {
+        inquiries.received(node, answer.getId(), answer);
+      }
+    });
+  }
+
+  private void answer(int node, MachinesAsked question) {
+    learn(question.getDispute());
+    if (!context.isWitness()) {
+      waits().learn(node, question);
+    }
+    if (question.getPlansSkip()) {
+      long planned = question.getDispute().getSkipPlannedAt();
+      life.step(new LifeEvent.SkipPlanned(Math.max(planned, status.view().chosenUpTo() + 1)));
+    }
+    Envelope.Builder answer = Envelope.newBuilder().setMachinesTold(answer(question));
+    if (context.isWitness()) { // That loop has stored the decision by then. Rule H14.
+      context.checkpointLoop().execute(() -> send(node, answer));
+    } else {
+      send(node, answer);
+    }
+  }
+
+  private MachinesTold.Builder answer(MachinesAsked question) {
+    MachinesTold.Builder answer = describe().setId(question.getId());
+    CheckpointScheduler scheduler = host.checkpoints();
+    if (scheduler != null && question.getSavesFrom() > 0) {
+      answer.setSaving(save(scheduler, question.getSavesFrom()));
+    } else if (scheduler != null && scheduler.claimsTrial()) {
+      answer.getSavingBuilder().setIsRunning(true); // Rule C29.
+    }
+    return answer;
+  }
+
+  /** Begins a checkpoint unless one is complete or requested. A failure is reported once. */
+  private MachinesTold.Saving save(CheckpointScheduler scheduler, long instance) {
+    CompletableFuture<Long> last = saving;
+    Throwable failure = null;
+    if (last != null && last.isDone()) {
+      failure = last.handle((taken, thrown) -> thrown).join();
+      saving = null;
+    }
+    long newest = scheduler.newest();
+    if (saving == null && failure == null && newest < instance) {
+      saving = scheduler.take();
+    }
+    return MachinesTold.Saving.newBuilder()
+        .setCheckpoint(newest)
+        .setIsRunning(scheduler.isRunning())
+        .setFailure(failure == null ? "" : String.valueOf(failure.getMessage()))
+        .build();
+  }
+
+  private void learn(DisputeRecord record) {
+    DisputeState its = DisputeCodec.read(record);
+    if (!its.equals(DisputeState.NONE)) {
+      learn(its.decision(), its.evidence());
+    }
+  }
+
+  /** A witness tells the members at once, because a master may reach no other one. Rule H14. */
+  private void learn(Decision decision, @Nullable Evidence evidence) {
+    if (!context.isWitness()) {
+      life.step(new LifeEvent.DisputeLearned(decision, evidence));
+    } else if (decision.supersedes(life.view().dispute().decision())) {
+      life.step(new LifeEvent.DisputeLearned(decision, null));
+      ask(answers -> {});
+    }
+  }
+
+  /**
+   * Reads the decision and the skips that a message carries. Rules K4, H14. Thread: any.
+   *
+   * @return a task for the group loop, which must precede the handling of the message; null if the
+   *     message has no news
+   */
+  public @Nullable Runnable newsIn(Envelope message) throws MalformedMessageException {
+    ByteString skips = message.getLearned().getSkips();
+    Runnable decision = decisionIn(message);
+    if (skips.isEmpty()) {
+      return decision;
+    }
+    Runnable skipping = learning(skips);
+    return decision == null
+        ? skipping
+        : () -> {
+          decision.run();
+          skipping.run();
+        };
+  }
+
+  private @Nullable Runnable decisionIn(Envelope message) {
+    if (!message.hasDecision()) {
+      return null;
+    }
+    Decision its = DisputeCodec.read(message.getDecision());
+    return its.supersedes(life.view().dispute().decision()) ? () -> learn(its, null) : null;
+  }
+
+  /**
+   * Reads the skips that another node has sent. Rule K4. Thread: any.
+   *
+   * @return a task for the group loop, which adds those that this replica has not reached
+   */
+  private Runnable learning(ByteString encoded) throws MalformedMessageException {
+    Skips skips;
+    try {
+      skips = Skips.decode(encoded.toByteArray());
+    } catch (MalformedValueException malformed) {
+      throw new MalformedMessageException(String.valueOf(malformed.getMessage()), malformed);
+    }
+    return () -> {
+      long chosenUpTo = status.view().chosenUpTo();
+      for (Skip skip : skips.all()) {
+        if (!context.isWitness() && skip.decidedAt() > chosenUpTo) {
+          life.step(new LifeEvent.SkipLearned(skip, chosenUpTo, applier.heldUpTo()));
+        }
+      }
+    };
+  }
+
+  /** Describes this replica. Thread: any. */
+  public MachinesTold.Builder describe() {
+    // In this order, the applied instance counts only with the skips and the state it belongs to.
+    LifeView before = life.view();
+    MachinesTold.Builder state = MachinesTold.newBuilder().setAppliedUpTo(applier.appliedUpTo());
+    long chosenUpTo = status.view().chosenUpTo();
+    long cleanedUpTo = services.resources().storage().log().cleanedUpTo(context.options().id());
+    LifeView present = before.isStopped() ? before : life.view();
+    state
+        .setChosenUpTo(chosenUpTo)
+        .setSkips(ByteString.copyFrom(applier.skips().encode()))
+        .setDeletedUpTo(Math.max(status.coveredUpTo(), cleanedUpTo))
+        .setMayDelete(present.mayDelete())
+        .setDispute(DisputeCodec.write(present.dispute()))
+        .setGeneration(life.generation())
+        .setIsRevocable(present.isRevocable());
+    CheckpointScheduler scheduler = present.isRevocable() ? host.checkpoints() : null;
+    if (scheduler != null) {
+      long stored = Math.max(applier.appliedUpTo(), applier.heldUpTo());
+      state.setResumesAt(
+          Math.max(scheduler.newest(), applier.machines().storeOwnState() ? stored : 0));
+    }
+
+    MachineFailure failure = present.failure();
+    if (failure != null) {
+      return state
+          .setState(MachinesTold.State.FAILED)
+          .setFailedAt(failure.instance())
+          .addAllCommands(failure.numbers())
+          .setDetail(failure.problem());
+    }
+    return present.isStopped() && !present.isOutvoted()
+        ? state
+            .setState(
+                present.stopReason() != null
+                    ? MachinesTold.State.OUTDATED
+                    : MachinesTold.State.HALTED)
+            .setDetail(String.valueOf(present.reason()))
+        : state;
+  }
+
+  /** Thread: any. */
+  private void send(int node, Envelope.Builder message) {
+    peers
+        .network()
+        .send(node, Network.Lane.PROMPT, message.setGroup(context.options().id()).build());
+  }
+}
