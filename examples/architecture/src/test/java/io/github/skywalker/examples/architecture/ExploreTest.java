@@ -26,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real-time")
 class ExploreTest {
 
+  private static final String SEEDS = "paxos/testkit/src/test/resources/seeds.txt";
+
   private CiSandbox ci;
   private String release;
 
@@ -35,6 +37,7 @@ class ExploreTest {
     release = ci.commit();
     ci.write(".ci/released-build", "last_release=" + release + " # a version\n");
     ci.write(".ci/programs", "");
+    ci.write(SEEDS, "");
     ci.write("bin/mvn", "echo \"$*\" >> calls\n");
   }
 
@@ -97,19 +100,41 @@ class ExploreTest {
 
   @Test
   void theKindsGetTheirSharesOfTheTimeWhateverTheirJobsTake() throws Exception {
+    List<String> drawn = drawsFrom("seeds/a 74", "long/b 19");
+
+    // The weights 75 and 5 give four of the first job for each of the second. The deviation is 6.
+    int longJobs = Collections.frequency(drawn, "long/b");
+    assertTrue(longJobs > 15 && longJobs < 85, longJobs + " of 250");
+  }
+
+  @Test
+  void theScenariosGetTheTimeByTheirRecentFindings() throws Exception {
+    ci.write(
+        SEEDS,
+        "old 1 # a\n".repeat(99)
+            + "# A remark\n"
+            + "mixed 2 # b\n".repeat(40)
+            + "3 # c\n".repeat(10));
+
+    List<String> drawn = drawsFrom("seeds/old 9", "seeds/mixed 9", "seeds/swarm 9");
+
+    int swarm = Collections.frequency(drawn, "seeds/swarm");
+    assertTrue(swarm > 15 && swarm < 85, swarm + " of 250");
+    assertTrue(Collections.frequency(drawn, "seeds/old") < 12, drawn::toString);
+  }
+
+  /** Returns the names of 250 drawn jobs. Each given job is a name and its seconds. */
+  private List<String> drawsFrom(String... jobs) throws Exception {
+    ci.write("history", (String.join(" - - 0 -\n", jobs) + " - - 0 -\n").replace(' ', '\t'));
     String draws =
         """
-        eval "$(sed -n '/^weights=/p; /^draw()/,/^}/p' .ci/explore)"
-        with_history() { printf 'seeds/a\\t39\\t-\\t-\\t0\\t-\\nlong/b\\t59\\t-\\t-\\t0\\t-\\n'; }
+        eval "$(sed -n '/^weights=/p; /^\\(draw\\|findings\\)()/,/^}/p' .ci/explore)"
+        with_history() { cat history; }
         RANDOM=1
         for _ in {1..250}; do draw 100; done | cut -f 1 > drawn
         """;
-
     assertEquals(0, ci.run(draws), ci.output());
-
-    // The weights 40 and 15 give four short jobs for each long one. The deviation is 6.
-    int longJobs = Collections.frequency(ci.lines("drawn"), "long/b");
-    assertTrue(longJobs > 15 && longJobs < 85, longJobs + " of 250");
+    return ci.lines("drawn");
   }
 
   @Test

@@ -63,7 +63,8 @@ class TestTagsTest {
     return OPTIONS.containsKey(use.tag())
         && job.matches(".*-pl " + use.module() + "[ ,].*")
         && job.matches(".* " + OPTIONS.get(use.tag()) + "\\b.*")
-        && (!job.contains("-Dtest=") || job.matches(".* -Dtest=" + use.className() + "( .*)?"));
+        && (!job.contains("-Dtest=")
+            || job.matches(".* -Dtest=(\\w+,)*" + use.className() + "([ ,].*)?"));
   }
 
   /** {@code MutantTest} fails if it gets no variant to run. */
