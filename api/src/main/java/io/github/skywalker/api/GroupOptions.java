@@ -62,6 +62,7 @@ public final class GroupOptions {
   private static final SharedValues<Settings, Settings> SHARED = new SharedValues<>(same -> same);
 
   private final int id;
+  private final @Nullable String name;
   private final @Nullable Membership membership;
   private final List<Member> followed;
   private final List<StateMachine> machines;
@@ -78,6 +79,7 @@ public final class GroupOptions {
 
   private GroupOptions(Builder builder) {
     this.id = builder.id;
+    this.name = builder.name;
     this.membership = builder.membership.orElse(null);
     this.followed = builder.followed;
     this.machines = List.copyOf(builder.machines);
@@ -168,7 +170,8 @@ public final class GroupOptions {
   public Optional<MachineSupplier> supplierOf(int machineId) {
     for (int i = 0; i < machines.size(); i++) {
       if (machines.get(i).machineId() == machineId) {
-        return Optional.ofNullable(suppliers.get(i));
+        return Optional.ofNullable(suppliers.get(i))
+            .map(supplier -> name == null ? supplier : new NamingSupplier(supplier, name));
       }
     }
     return Optional.empty();
@@ -562,6 +565,7 @@ public final class GroupOptions {
   public static final class Builder implements Cloneable {
 
     private final int id;
+    private @Nullable String name;
     private Optional<Membership> membership = Optional.empty();
     private List<Member> followed = List.of();
     private final List<StateMachine> machines = new ArrayList<>();
@@ -676,6 +680,9 @@ public final class GroupOptions {
               || machines.stream().allMatch(other -> other.feedOptions().isEmpty()),
           "At most one machine of a group may have StateMachine.feedOptions");
       machines.add(machine);
+      if (name != null) {
+        machine.onGroupName(name);
+      }
       return this;
     }
 
@@ -768,6 +775,18 @@ public final class GroupOptions {
     public Builder inheritedUpTo(long instance) {
       this.inheritedUpTo =
           OptionalLong.of(Checks.atLeast("GroupOptions.inheritedUpTo", instance, 0));
+      return this;
+    }
+
+    /**
+     * Sets the name that the machines get in {@link StateMachine#onGroupName}. The node does that
+     * before it calls a {@link GroupType}.
+     */
+    public Builder name(String ofManagedGroup) {
+      Checks.that(
+          name == null && machines.isEmpty(),
+          "GroupOptions.name: only the node sets the name of a group");
+      this.name = Objects.requireNonNull(ofManagedGroup, "name");
       return this;
     }
 

@@ -100,6 +100,14 @@ public interface StateMachine {
   default void onGroupVersion(int version) {}
 
   /**
+   * Tells a new machine the name of its managed group, before it gets any state, command or query.
+   * {@link Shard#ofGroup} then tells its shard. The call may be repeated with the same name. Keep
+   * the name in a field, and not in the state. Default: does nothing. Thread: the one that has
+   * created the machine.
+   */
+  default void onGroupName(String name) {}
+
+  /**
    * Executes one value.
    *
    * @param execution the value, with its instance and origin

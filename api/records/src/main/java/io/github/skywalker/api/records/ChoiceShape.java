@@ -27,6 +27,11 @@ final class ChoiceShape implements Shape {
     }
   }
 
+  /** A constant with a body has a class of its own. */
+  static Class<?> classOf(Object value) {
+    return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+  }
+
   /** Returns the member of a class. */
   Part partOf(Class<?> type) {
     Part member = byClass.get(type);
@@ -38,8 +43,7 @@ final class ChoiceShape implements Shape {
 
   @Override
   public void write(Object value, CborWriter out) {
-    Part member =
-        partOf(value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass());
+    Part member = partOf(classOf(value));
     out.uses(member.since());
     try {
       out.beginFields(1);

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 record Comparison(Description own, Description released) {
   /** A release can add these without a version, so the release before it must be able to return. */
-  private static final Pattern OPTIONAL = Pattern.compile("query [^.]+|event");
+  private static final Pattern OPTIONAL =
+      Pattern.compile("(shard key of )?query [^.]+|refusal [^.]+|event");
 
   private static final String KEY = "key of ";
 
@@ -48,7 +49,10 @@ record Comparison(Description own, Description released) {
     if (released.lines.containsKey(parent)) {
       return hasSameKind(parent);
     }
-    String owner = path.replaceFirst("^result of ", "").replaceFirst("^row of ", KEY);
+    if (path.startsWith(ShardKey.LINE_OF_REQUEST) && !own.lines.containsKey(ShardKey.LINE)) {
+      return false;
+    }
+    String owner = path.replaceFirst("^(result|shard key) of ", "").replaceFirst("^row of ", KEY);
     return owner.equals(path) || own.lines.containsKey(owner);
   }
 
@@ -67,7 +71,9 @@ record Comparison(Description own, Description released) {
   }
 
   private String whyRemovalIsForbidden(String path) {
-    if (isTable(path)) {
+    if (path.startsWith(ShardKey.LINE)) {
+      return "The " + path + " was removed. Keep it.";
+    } else if (isTable(path)) {
       return String.format(
           "%s was removed or renamed. Keep its declaration, and add removedIn(%s) or renamed(%<s,"
               + " …) to its TableHistory.",
@@ -82,7 +88,10 @@ record Comparison(Description own, Description released) {
   }
 
   private String whyChangeIsForbidden(String path, Line before, Line now) {
-    if (!now.kind().equals(before.kind())) {
+    if (path.startsWith(ShardKey.LINE)) {
+      return String.format(
+          "has changed from \"%s\" to \"%s\". Keep the released one.", before, now);
+    } else if (!now.kind().equals(before.kind())) {
       return String.format(
           "has changed from %s to %s. Keep it, and %s. Mark a wider number with @Widened.",
           before.kind(),
@@ -103,8 +112,28 @@ record Comparison(Description own, Description released) {
             "was removed or converted in version %s. Keep that declaration.", before.until());
   }
 
+  private @Nullable String whyKeyIsTooEarly(String path) {
+    if (path.equals(ShardKey.LINE)) {
+      return String.format(
+          "The shard key is new, and the last release does not check it. Declare it with version"
+              + " %s, as in withKey(name, %<s).",
+          next());
+    }
+    String request = path.substring(ShardKey.LINE_OF_REQUEST.length());
+    return request.startsWith("command ")
+            && released.lines.containsKey(request)
+            && released.lines.containsKey(ShardKey.LINE)
+        ? String.format(
+            "The %s is new, and the last release does not check it. Add a new field or command with"
+                + " @Since(%s).",
+            path, next())
+        : null;
+  }
+
   private @Nullable String whyAdditionIsForbidden(String path, Place place) {
-    if (place.parent() == null && !path.startsWith("command ") && !isTable(path)) {
+    if (path.startsWith(ShardKey.LINE)) {
+      return place.since() > released.version ? null : whyKeyIsTooEarly(path);
+    } else if (place.parent() == null && !path.startsWith("command ") && !isTable(path)) {
       return null;
     } else if (place.isFieldOfKey()) {
       return path + " is new in the key of a table. Convert the keys with a TableHistory.";

@@ -73,9 +73,15 @@ final class Description {
     this.version = version;
   }
 
-  /** Adds a command, a query or an event. */
+  /** Adds a command, a query, a refusal or an event. */
   void add(String path, int since, Shape shape) {
     add(path, new Part("", since, 0, shape), new Place(null, null, false, false, since));
+  }
+
+  /** Adds a line that is no type, from a version on. */
+  void addFact(String path, Line line, int since) {
+    lines.put(path, line);
+    places.put(path, new Place(null, null, false, false, since));
   }
 
   /** Adds the result of a request, or the row of a key, which were added in a version. */

@@ -1,5 +1,7 @@
 package io.github.skywalker.api.records;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.skywalker.api.typed.RefusedException;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
@@ -137,6 +139,23 @@ final class RecordShape implements Shape {
               ? direct.get(record)
               : accessors.get(field.position()).invoke(record, NO_ARGUMENTS);
       return field.shape().isEmpty(value) ? ABSENT : value;
+    } catch (ReflectiveOperationException failure) {
+      throw thrownBy("its accessor", failure).in(field.name());
+    }
+  }
+
+  Part partOf(String name) {
+    return requireNonNull(fields.get(name));
+  }
+
+  RecordComponent componentOf(Part field) {
+    return type.getRecordComponents()[field.position()];
+  }
+
+  /** Returns the value of a field, also if it is empty. */
+  @Nullable Object get(Part field, Object record) {
+    try {
+      return accessors.get(field.position()).invoke(record, NO_ARGUMENTS);
     } catch (ReflectiveOperationException failure) {
       throw thrownBy("its accessor", failure).in(field.name());
     }

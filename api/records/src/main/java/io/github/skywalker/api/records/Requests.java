@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +60,7 @@ final class Requests<T> {
   }
 
   private RecordCodec<?> resultsOf(T request) {
-    Class<?> type = request instanceof Enum<?> each ? each.getDeclaringClass() : request.getClass();
+    Class<?> type = ChoiceShape.classOf(request);
     RecordCodec<?> found = results.get(type);
     if (found == null) {
       throw new IllegalArgumentException(type.getName() + " is not declared; add it to Service.of");
@@ -83,6 +85,45 @@ final class Requests<T> {
       failure.initCause(invalid);
       throw failure;
     }
+  }
+
+  /** Finds the key in each request that has one. */
+  Map<String, KeyPath> keyPaths(String field) {
+    Map<String, KeyPath> paths = new TreeMap<>();
+    for (Shape.Part request : choice.parts()) {
+      try {
+        KeyPath path = KeyPath.in(request.shape(), field);
+        if (path != null) {
+          paths.put(request.name(), path);
+        }
+      } catch (Mismatch mismatch) {
+        throw RecordCodec.invalid("Cannot find the key of ", request.name(), mismatch);
+      }
+    }
+    return paths;
+  }
+
+  /** Returns the key of a request; empty if it has none in a version. */
+  Optional<byte[]> keyOf(T request, Map<String, KeyPath> paths, int version) {
+    try {
+      Shape.Part part = choice.partOf(ChoiceShape.classOf(request));
+      KeyPath path = paths.get(part.name());
+      return path == null || path.since() > version
+          ? Optional.empty()
+          : Optional.of(path.keyOf(part.shape(), request));
+    } catch (Mismatch mismatch) {
+      throw RecordCodec.invalid(
+          "Cannot find the key of ", request.getClass().getSimpleName(), mismatch);
+    }
+  }
+
+  /** Returns the version that has added the request with a stored name. */
+  int sinceOf(String name) {
+    return choice.parts().stream()
+        .filter(part -> part.name().equals(name))
+        .mapToInt(part -> Math.max(part.since(), part.shape().since()))
+        .max()
+        .orElseThrow();
   }
 
   int version() {

@@ -260,7 +260,7 @@ final class Scalars {
         .array();
   }
 
-  private static UUID uuid(byte[] stored) {
+  static UUID uuid(byte[] stored) {
     ByteBuffer bytes = ByteBuffer.wrap(stored);
     if (bytes.remaining() != 2 * Long.BYTES) {
       throw new Mismatch("a UUID has 16 bytes, and this one has " + bytes.remaining());

@@ -37,6 +37,8 @@ public final class Service {
 
   private final Requests<Command<?>> commands;
   private final Requests<Query<?>> queries;
+  private final Refusals refusals;
+  private final Optional<ShardKey> key;
   private final Codecs<Command<?>, Query<?>, Result> codecs;
   private final Map<String, Table> tables;
   private final @Nullable RecordCodec<?> events;
@@ -49,22 +51,30 @@ public final class Service {
   private Service(
       Requests<Command<?>> commands,
       Requests<Query<?>> queries,
+      Refusals refusals,
+      Optional<ShardKey> key,
       Map<String, Table> tables,
       @Nullable RecordCodec<?> events,
       int version) {
     this.commands = commands;
     this.queries = queries;
-    this.codecs = new Codecs<>(commands.codec, queries.codec, Result.CODEC).withTypes(types);
+    this.refusals = refusals;
+    this.key = key;
+    this.codecs =
+        new Codecs<>(commands.codec, queries.codec, Result.CODEC)
+            .withTypes(types)
+            .withRefusals(refusals);
     this.tables = tables;
     this.events = events;
     this.version = version;
   }
 
   /**
-   * Declares the commands and queries of a service. No other class is ever decoded as one.
+   * Declares the commands, queries and refusals of a service. No other class is ever decoded as
+   * one.
    *
-   * @param requests records that implement {@link Command} or {@link Query}, or sealed interfaces
-   *     of such records
+   * @param requests records that implement {@link Command}, {@link Query} or {@link Refusal}, or
+   *     sealed interfaces of such records
    * @throws IllegalArgumentException if a class is none of these, two commands or two queries have
    *     the same name, or a field or a result has a type that is not supported or cannot work, such
    *     as a map with arrays as keys
@@ -80,15 +90,90 @@ public final class Service {
       }
     }
     for (ResolvedType each : declared.keySet()) {
-      if (each.as(Command.class) == null && each.as(Query.class) == null) {
+      if (each.as(Command.class) == null
+          && each.as(Query.class) == null
+          && each.as(Refusal.class) == null) {
         throw new IllegalArgumentException(
-            each.raw().getName() + " must implement Command or Query, with the type of its result");
+            each.raw().getName()
+                + " must implement Command or Query, with the type of its result, or Refusal");
       }
     }
     Requests<Command<?>> commands = new Requests<>(Command.class, declared);
     Requests<Query<?>> queries = new Requests<>(Query.class, declared);
-    return new Service(
-        commands, queries, Map.of(), null, Math.max(commands.version(), queries.version()));
+    Refusals refusals = new Refusals(declared);
+    int version = Math.max(refusals.version(), Math.max(commands.version(), queries.version()));
+    return new Service(commands, queries, refusals, Optional.empty(), Map.of(), null, version);
+  }
+
+  /**
+   * Declares the key of the service, such as a tenant or an account. {@link ServiceShards} then
+   * finds the shard of each request.
+   *
+   * <ul>
+   *   <li>The key of a command or query is its field with this name, also within a field that is a
+   *       record, or its field with {@link Key}.
+   *   <li>A request without such a field is for a whole shard, as in {@link
+   *       ServiceShards#queryAll}.
+   *   <li>The key of a row or a timer is the first field of its own key.
+   * </ul>
+   *
+   * <p>A machine with tables refuses a request for another shard, and a call that uses a row or a
+   * timer of another key, even if both keys are in one shard.
+   *
+   * @param field the name in the Java source. Its type is one {@link ShardKey.Type} in all
+   *     requests, or a record with one such field.
+   * @throws IllegalArgumentException if no request has the key, one has two, a type does not fit,
+   *     or the service has a key already
+   */
+  public Service withKey(String field) {
+    return withKey(field, 0);
+  }
+
+  /**
+   * Like {@link #withKey(String)}, for a service that was released without a key. A shard reaches
+   * the version only if all its rows and timers belong to it.
+   *
+   * @param since the first version in which the machine checks the keys
+   */
+  public Service withKey(String field, int since) {
+    if (key.isPresent()) {
+      throw new IllegalArgumentException("A service has one key; call withKey once");
+    }
+    int needed = withVersion(since).version;
+    ShardKey declared = ShardKey.of(field, since, commands, queries);
+    return new Service(commands, queries, refusals, Optional.of(declared), tables, events, needed);
+  }
+
+  /** Returns the declaration of {@link #withKey}. */
+  public Optional<ShardKey> key() {
+    return key;
+  }
+
+  /**
+   * Returns the key of a command, for {@link Shards#of(byte[])}; empty if it has none.
+   *
+   * @throws IllegalArgumentException if the service has a key, and the command is not declared, or
+   *     its key is null
+   */
+  public Optional<byte[]> keyOf(Command<?> command) {
+    return keyIn(Integer.MAX_VALUE, command);
+  }
+
+  /** Returns the key of a query, like {@link #keyOf(Command)}. */
+  public Optional<byte[]> keyOf(Query<?> query) {
+    return keyIn(Integer.MAX_VALUE, query);
+  }
+
+  /** Like {@link #keyOf(Command)}, for a machine: empty until the version that declares the key. */
+  public Optional<byte[]> keyIn(int groupVersion, Command<?> command) {
+    return key.filter(own -> own.since() <= groupVersion)
+        .flatMap(own -> commands.keyOf(command, own.commands, groupVersion));
+  }
+
+  /** Returns the key of a query, like {@link #keyIn(int, Command)}. */
+  public Optional<byte[]> keyIn(int groupVersion, Query<?> query) {
+    return key.filter(own -> own.since() <= groupVersion)
+        .flatMap(own -> queries.keyOf(query, own.queries, groupVersion));
   }
 
   /**
@@ -131,7 +216,7 @@ public final class Service {
     }
     int ofTypes = Math.max(table.key.version(), table.row.map(RecordCodec::version).orElse(0));
     int needed = Math.max(ofTypes, Math.max(added.since(), added.until()));
-    return new Service(commands, queries, all, events, Math.max(version, needed));
+    return new Service(commands, queries, refusals, key, all, events, Math.max(version, needed));
   }
 
   /**
@@ -147,7 +232,8 @@ public final class Service {
           "A service has one type of events; declare a sealed interface of all of them");
     }
     RecordCodec<?> codec = RecordCodec.ofType(event).usable();
-    return new Service(commands, queries, tables, codec, Math.max(version, codec.version()));
+    return new Service(
+        commands, queries, refusals, key, tables, codec, Math.max(version, codec.version()));
   }
 
   /**
@@ -159,7 +245,7 @@ public final class Service {
     if (lowest < 0) {
       throw new IllegalArgumentException("A version must not be negative; got " + lowest);
     }
-    return new Service(commands, queries, tables, events, Math.max(version, lowest));
+    return new Service(commands, queries, refusals, key, tables, events, Math.max(version, lowest));
   }
 
   /**
@@ -286,6 +372,8 @@ public final class Service {
     Description description = new Description(inVersion);
     commands.describe("command", description);
     queries.describe("query", description);
+    refusals.describe(description);
+    key.ifPresent(own -> own.describe(description, commands, queries));
     tables.forEach((name, table) -> {
       String path = (table.row.isPresent() ? "table \"" : "timers \"") + name + '"';
       description.addKey("key of " + path, table.declared, table.key.shape());

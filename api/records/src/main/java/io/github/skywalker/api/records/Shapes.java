@@ -113,6 +113,10 @@ final class Shapes {
     return removed == null ? 0 : removed.value();
   }
 
+  static boolean isKey(RecordComponent field) {
+    return annotated(field, Key.class).isAnnotationPresent(Key.class);
+  }
+
   /** Returns the place of an annotation. Kotlin 1.9 puts it on the field, and not the component. */
   private static AnnotatedElement annotated(
       RecordComponent component, Class<? extends Annotation> kind) {

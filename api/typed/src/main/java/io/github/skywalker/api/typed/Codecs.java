@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Commands and queries are the bytes of their codecs. An output or an answer is the byte 0 and
  * the encoded result, or the byte 1 and the reason of a refusal in UTF-8; see {@link
- * #withPrefixes}. Thread: any.
+ * #withPrefixes}. The byte 0xFF and the value of a refusal may follow; see {@link #withRefusals}.
+ * Thread: any.
  *
  * @param <C> the type of the commands
  * @param <Q> the type of the queries
@@ -39,16 +40,27 @@ public final class Codecs<C, Q, R> {
   private static final byte RESULT = 0;
   private static final byte REFUSAL = 1;
 
+  /** Ends the text of a refusal that has a value. UTF-8 never has this byte. */
+  private static final byte VALUE = (byte) 0xFF;
+
   final Codec<C> commands;
   final Codec<Q> queries;
   private final Codec<R> results;
   private final byte[] resultPrefix;
   private final byte[] refusalPrefix;
   final Optional<MachineTypes> types;
+  private final @Nullable RefusalCodec refusals;
 
   /** Combines three codecs. */
   public Codecs(Codec<C> commands, Codec<Q> queries, Codec<R> results) {
-    this(commands, queries, results, new byte[] {RESULT}, new byte[] {REFUSAL}, Optional.empty());
+    this(
+        commands,
+        queries,
+        results,
+        new byte[] {RESULT},
+        new byte[] {REFUSAL},
+        Optional.empty(),
+        null);
   }
 
   private Codecs(
@@ -57,13 +69,15 @@ public final class Codecs<C, Q, R> {
       Codec<R> results,
       byte[] resultPrefix,
       byte[] refusalPrefix,
-      Optional<MachineTypes> types) {
+      Optional<MachineTypes> types,
+      @Nullable RefusalCodec refusals) {
     this.commands = requireNonNull(commands, "commands");
     this.queries = requireNonNull(queries, "queries");
     this.results = requireNonNull(results, "results");
     this.resultPrefix = resultPrefix;
     this.refusalPrefix = refusalPrefix;
     this.types = types;
+    this.refusals = refusals;
   }
 
   /**
@@ -80,13 +94,19 @@ public final class Codecs<C, Q, R> {
       throw new IllegalArgumentException(
           "The prefix of refusals must not be empty, or the start of the prefix of results");
     }
-    return new Codecs<>(commands, queries, results, result.clone(), refusal.clone(), types);
+    return new Codecs<>(
+        commands, queries, results, result.clone(), refusal.clone(), types, refusals);
   }
 
   /** Returns codecs whose machine has types; see {@link TypedMachine#machineTypes}. */
   public Codecs<C, Q, R> withTypes(MachineTypes described) {
     return new Codecs<>(
-        commands, queries, results, resultPrefix, refusalPrefix, Optional.of(described));
+        commands, queries, results, resultPrefix, refusalPrefix, Optional.of(described), refusals);
+  }
+
+  /** Returns codecs whose refusals carry their {@linkplain RefusedException#reason() values}. */
+  public Codecs<C, Q, R> withRefusals(RefusalCodec values) {
+    return new Codecs<>(commands, queries, results, resultPrefix, refusalPrefix, types, values);
   }
 
   /** Returns codecs for one machine, whose check runs at the same time as its other calls. */
@@ -101,7 +121,8 @@ public final class Codecs<C, Q, R> {
         LockedCodec.of(results, lock),
         resultPrefix,
         refusalPrefix,
-        types);
+        types,
+        refusals);
   }
 
   /** Returns a group of a node or a client, with the types of these codecs. */
@@ -159,7 +180,7 @@ public final class Codecs<C, Q, R> {
 
   private R decode(byte[] answer, String detail) {
     if (startsWith(answer, refusalPrefix)) {
-      throw new RefusedException(new String(withoutPrefix(refusalPrefix, answer), UTF_8), detail);
+      throw decodeRefusal(withoutPrefix(refusalPrefix, answer), detail);
     }
     if (!startsWith(answer, resultPrefix)) {
       throw new NoOutputException(
@@ -175,6 +196,25 @@ public final class Codecs<C, Q, R> {
                   + invalid);
       failure.initCause(invalid);
       throw failure;
+    }
+  }
+
+  private RefusedException decodeRefusal(byte[] bytes, String detail) {
+    int end = 0;
+    while (end < bytes.length && bytes[end] != VALUE) {
+      end++;
+    }
+    String text = new String(bytes, 0, end, UTF_8);
+    if (end == bytes.length || refusals == null) {
+      return new RefusedException(text, detail, null);
+    }
+    try {
+      Object reason = refusals.decode(Arrays.copyOfRange(bytes, end + 1, bytes.length));
+      return new RefusedException(reason.toString(), detail, reason);
+    } catch (IOException | RefusedException ofLaterRelease) {
+      RefusedException refusal = new RefusedException(text, detail, null);
+      refusal.addSuppressed(ofLaterRelease);
+      return refusal;
     }
   }
 
@@ -260,12 +300,36 @@ public final class Codecs<C, Q, R> {
   }
 
   byte[] encodeRefusal(RefusedException refusal) {
-    return withPrefix(refusalPrefix, String.valueOf(refusal.getMessage()).getBytes(UTF_8));
+    return encodeRefusal(refusal, Integer.MAX_VALUE);
   }
 
-  /** Shortens the text, so that the sender of a message gets the refusal. */
+  /** The text of a value can differ between replicas, so only its name is sent. */
+  private byte[] encodeRefusal(RefusedException refusal, int maxBytesWithValue) {
+    Object reason = refusal.reason().orElse(null);
+    if (reason == null) {
+      return refusalWith(String.valueOf(refusal.getMessage()));
+    } else if (refusals == null) {
+      return refusalWith("The value of a refusal cannot be sent; use Codecs.withRefusals");
+    }
+    byte[] value;
+    try {
+      value = refusals.encode(reason);
+    } catch (IllegalArgumentException invalid) {
+      return refusalWith("The value of a refusal cannot be sent: " + invalid.getMessage());
+    }
+    byte[] name = refusalWith(refusals.nameOf(reason));
+    return name.length + 1L + value.length > maxBytesWithValue
+        ? name
+        : withPrefix(name, withPrefix(new byte[] {VALUE}, value));
+  }
+
+  private byte[] refusalWith(String text) {
+    return withPrefix(refusalPrefix, text.getBytes(UTF_8));
+  }
+
+  /** Shortens the text, or drops the value, so that the sender of a message gets the refusal. */
   byte[] encodeRefusalOfMessage(RefusedException refusal) {
-    byte[] reply = encodeRefusal(refusal);
+    byte[] reply = encodeRefusal(refusal, Effects.MAX_OUTPUT_BYTES);
     if (reply.length <= Effects.MAX_OUTPUT_BYTES) {
       return reply;
     }

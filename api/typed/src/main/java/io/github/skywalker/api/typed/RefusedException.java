@@ -2,6 +2,7 @@ package io.github.skywalker.api.typed;
 
 import static java.util.Objects.requireNonNullElse;
 
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,14 @@ public final class RefusedException extends RuntimeException {
   public static final String DISKS_ARE_FULL =
       "The disks of the group are full; delete data, or enlarge the disks";
 
+  /**
+   * The start of the message if a request has reached a wrong shard, or has used a row of another
+   * key. It shows a fault of the program, so the test kit fails the run.
+   */
+  public static final String WRONG_KEY = "Wrong key: ";
+
+  private final transient @Nullable Object reason;
+
   /** Null in an exception that version 0.6.0 has serialized. */
   private final @Nullable String detail;
 
@@ -31,12 +40,33 @@ public final class RefusedException extends RuntimeException {
    *     an exception without a message, gives a general text.
    */
   public RefusedException(@Nullable String reason) {
-    this(reason, "");
+    this(reason, "", null);
   }
 
-  RefusedException(@Nullable String reason, String detail) {
-    super(requireNonNullElse(reason, "The machine has refused the request"));
+  RefusedException(@Nullable String message, String detail, @Nullable Object reason) {
+    super(requireNonNullElse(message, "The machine has refused the request"));
     this.detail = detail;
+    this.reason = reason;
+  }
+
+  /**
+   * Creates a refusal that carries a value to the caller.
+   *
+   * @param reason a record that the service declares as a {@code Refusal}, or another value of its
+   *     {@link RefusalCodec}. If it cannot be encoded, the caller gets a text that says so.
+   */
+  public static RefusedException of(Object reason) {
+    return new RefusedException(reason.toString(), "", reason);
+  }
+
+  /** Returns the value that was passed to {@link #of}; empty if the refusal has only a text. */
+  public Optional<Object> reason() {
+    return Optional.ofNullable(reason);
+  }
+
+  /** Returns the {@link #reason()} if it has a type. */
+  public <T> Optional<T> reason(Class<T> type) {
+    return reason().filter(type::isInstance).map(type::cast);
   }
 
   /**

@@ -46,6 +46,8 @@ final class Calls {
 
   private final Declarations declared;
 
+  final Scopes scopes;
+
   int groupVersion;
 
   /** The timers of the last wake-up. */
@@ -59,6 +61,7 @@ final class Calls {
 
   Calls(Declarations declared) {
     this.declared = declared;
+    this.scopes = new Scopes(declared);
   }
 
   Service service() {
@@ -76,6 +79,7 @@ final class Calls {
     groupVersion = execution.version();
     declared.service().requireVersion(command, groupVersion);
     Transaction transaction = new Transaction(store, groupVersion, causeOf(execution));
+    transaction.scope = scopes.of(command, groupVersion);
     present = transaction;
     try {
       Result result = declared.execute(command);
@@ -92,7 +96,9 @@ final class Calls {
   }
 
   Result answer(Query<?> query, Store store) {
-    present = new Transaction(store, groupVersion, null);
+    Transaction transaction = new Transaction(store, groupVersion, null);
+    transaction.scope = scopes.of(query, groupVersion);
+    present = transaction;
     try {
       return declared.answer(query);
     } finally {
@@ -102,8 +108,9 @@ final class Calls {
 
   void takeReply(MessageReply reply, Execution execution, Store store) {
     groupVersion = execution.version();
-    change(
-        new Transaction(store, groupVersion, causeOf(execution)), () -> declared.takeReply(reply));
+    Transaction transaction = new Transaction(store, groupVersion, causeOf(execution));
+    transaction.scope = scopes.ofKey(Optional.empty(), groupVersion);
+    change(transaction, () -> declared.takeReply(reply));
   }
 
   private static Transaction.Cause causeOf(Execution execution) {

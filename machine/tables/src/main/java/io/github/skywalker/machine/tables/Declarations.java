@@ -151,6 +151,10 @@ final class Declarations {
       requireFunctions(service.commands(), commands, "onCommand");
       requireFunctions(service.queries(), queries, "onQuery");
       StatelessFields.require(machine);
+      service
+          .key()
+          .ifPresent(
+              key -> stored.values().forEach(each -> Scopes.requireKeyFirst(key, each.form)));
       conversion = Conversion.of(stored.values());
       isComplete = true;
     }

@@ -70,8 +70,14 @@ final class Forms {
     return live;
   }
 
+  /** A removed table is empty, and its keys need not begin with the key of the service. */
+  KeyScope scopeOf(Transaction transaction) {
+    return last.hasEndedIn(transaction.version) ? KeyScope.ALL : transaction.scope;
+  }
+
   /** Returns the value of a key; null if it has none. */
   byte @Nullable [] get(Transaction transaction, byte[] key) {
+    scopeOf(transaction).require(key);
     for (Form form : live(transaction)) {
       byte[] stored = form == last ? key : last.keyIn(form, key);
       byte[] value = stored == null ? null : transaction.store.get(stored);
@@ -85,6 +91,7 @@ final class Forms {
   /** See {@link Store#page}. */
   Store.Page page(
       Transaction transaction, byte[] from, byte[] to, boolean isDescending, int limit) {
+    scopeOf(transaction).requireRange(from, to);
     List<Form> live = live(transaction);
     return live.size() == 1 && live.getFirst() == last
         ? transaction.store.page(from, to, isDescending, limit)
@@ -94,6 +101,7 @@ final class Forms {
   /** Deletes the entry of a key, and returns whether it has existed. */
   boolean delete(Transaction transaction, byte[] key) {
     var _ = transaction.cause();
+    scopeOf(transaction).require(key);
     boolean hasExisted = false;
     List<Form> live = live(transaction);
     for (Form form : live) {
@@ -116,6 +124,7 @@ final class Forms {
     if (last.hasEndedIn(version)) {
       return;
     }
+    transaction.scope.requireWrite(key);
     List<Form> live = live(transaction);
     checkState(
         !live.isEmpty(),

@@ -45,11 +45,11 @@ import org.jspecify.annotations.Nullable;
  */
 record KeyField(String path, Class<?> type, Coding coding, List<KeyField> parts) {
   // The tags. Those of integers are within 8 of KeyWriter.ZERO.
-  private static final int BYTES = 0x01;
+  static final int BYTES = 0x01;
   static final int TEXT = 0x02;
   private static final int FLOATING = 0x21;
   private static final int BOOLEAN = 0x26;
-  private static final int ID = 0x30;
+  static final int ID = 0x30;
   private static final int INSTANT = 0x31;
   private static final int DURATION = 0x32;
   private static final int DATE = 0x33;
@@ -130,7 +130,7 @@ record KeyField(String path, Class<?> type, Coding coding, List<KeyField> parts)
         || (isInteger(type) && isInteger(value.getClass()));
   }
 
-  private static boolean isInteger(Class<?> type) {
+  static boolean isInteger(Class<?> type) {
     return type == Long.class || type == Integer.class || type == Short.class || type == Byte.class;
   }
 

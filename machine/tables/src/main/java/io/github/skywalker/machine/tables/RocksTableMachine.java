@@ -163,6 +163,11 @@ public final class RocksTableMachine extends RocksMachine<Command<?>, Query<?>, 
   }
 
   @Override
+  public void onGroupName(String name) {
+    machine.onGroupName(name);
+  }
+
+  @Override
   protected Result apply(Command<?> command, KeyValueStore state, Execution execution) {
     return calls.execute(command, execution, new RocksStore(state));
   }

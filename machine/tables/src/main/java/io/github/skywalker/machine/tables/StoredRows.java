@@ -81,6 +81,7 @@ record StoredRows(Declarations declared, Calls calls) {
         var _ = form.decode(entry.value(), version);
       }
       found.table().requireConvertible(form, entry, version);
+      calls.scopes.requireReachable(found, key, version);
     } catch (RuntimeException unfit) { // Also from a constructor or an accessor.
       throw new UnfitException(String.valueOf(unfit.getMessage()));
     }

@@ -204,6 +204,11 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
   }
 
   @Override
+  public final void onGroupName(String name) {
+    calls.scopes.setGroup(name);
+  }
+
+  @Override
   protected final Result apply(Command<?> command, Execution execution) {
     return memory.atomically(store -> calls.execute(command, execution, store));
   }

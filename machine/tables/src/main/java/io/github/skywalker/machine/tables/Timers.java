@@ -79,7 +79,9 @@ public final class Timers<K> {
   /** Calls the function for a stored timer, unless these timers are removed. */
   void fire(Form form, byte[] timer, int version) {
     if (!forms.last.hasEndedIn(version)) {
-      onDue.accept(keys.decode(forms.last.keyFrom(form, timer)));
+      byte[] key = forms.last.keyFrom(form, timer);
+      calls.present().scope = calls.scopes.ofTimer(key, version);
+      onDue.accept(keys.decode(key));
     }
   }
 }

@@ -35,6 +35,9 @@ final class Transaction {
   /** The version of the group. */
   final int version;
 
+  /** Set before the function of the call runs. */
+  KeyScope scope = KeyScope.ALL;
+
   /** Null until it is needed. */
   private Conversion.@Nullable Progress progress;
 

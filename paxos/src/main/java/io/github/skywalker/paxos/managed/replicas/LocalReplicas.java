@@ -440,7 +440,7 @@ public final class LocalReplicas {
   private GroupOptions configure(CatalogGroup row, GroupType type, List<Member> founders)
       throws Exception {
     int id = row.getId();
-    GroupOptions.Builder builder = GroupOptions.builder(id);
+    GroupOptions.Builder builder = GroupOptions.builder(id).name(row.getName());
     if (mayReplaceGroup()) {
       // The given row lacks the report of a recovery's copy.
       CatalogGroup newest = Objects.requireNonNullElse(view.catalog().group(id), row);

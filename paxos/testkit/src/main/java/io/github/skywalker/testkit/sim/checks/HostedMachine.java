@@ -139,6 +139,12 @@ public final class HostedMachine implements QueryMachine {
   }
 
   @Override
+  public void onGroupName(String name) {
+    states.groupName = name;
+    machine.onGroupName(name);
+  }
+
+  @Override
   public MachineScope machineScope() {
     return machine.machineScope();
   }
@@ -312,6 +318,11 @@ public final class HostedMachine implements QueryMachine {
     }
     heldUpTo = call.instance();
     states.called(node, call, outputs, effects, digest());
+    outputs.forEach(output ->
+        WrongKeys.checkOutput(
+            output,
+            () -> "One of the commands " + text.of(call, ReplicaStates.MAX_COMMANDS),
+            judge));
     return outputs;
   }
 
@@ -335,6 +346,7 @@ public final class HostedMachine implements QueryMachine {
     }
     trace.event(nodeId, "answers %s: %s", asked, answer.text(text));
     states.answered(answer);
+    WrongKeys.checkOutput(answer.bytes(), () -> "The query " + asked, judge);
     states.loaded(node, heldUpTo, digest(), "after it has answered the question " + asked, "");
     return ByteBuffer.allocate(Long.BYTES).putLong(heldUpTo).array();
   }

@@ -32,6 +32,8 @@ final class RefusedTimers {
   void check(Judge judge) {
     for (var machine : fired.entrySet()) {
       for (FiredTimers timers : machine.getValue().values()) {
+        WrongKeys.checkRefusal(
+            timers.firstRefusal(), () -> "A timer of \"" + timers.name() + '"', judge);
         if (timers.accepted() == 0 && timers.refused() > 0 && !judge.hasFailed()) {
           judge.fail(
               TimerTrial.ENDING_WAKE_UPS,

@@ -47,6 +47,9 @@ public final class ReplicaStates {
       CallEffects effects,
       byte @Nullable [] digest) {}
 
+  /** Null in a static group. */
+  @Nullable String groupName;
+
   private final int group;
   private final Judge judge;
   private final CommandText text;

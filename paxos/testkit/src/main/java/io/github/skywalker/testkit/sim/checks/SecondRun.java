@@ -51,6 +51,9 @@ public final class SecondRun {
 
   private final RefusedTimers refusedTimers = new RefusedTimers();
 
+  /** The name of the group whose calls are repeated; null if it has none. */
+  private @Nullable String groupName;
+
   private boolean isFirstRepetition;
 
   public SecondRun(HostedMachines hosted, Judge judge, SplittableRandom random) {
@@ -65,6 +68,7 @@ public final class SecondRun {
   }
 
   private void run(int id, ReplicaStates states) {
+    groupName = states.groupName;
     List<Release> releases = hosted.releasesOf(id);
     for (Release release : releases) {
       int calls = callsOf(release, states).size();
@@ -270,6 +274,9 @@ public final class SecondRun {
   private StateMachine create(ReplicaName replica, int id, Path home) {
     StateMachine machine = hosted.create(replica, id, home);
     open.add(machine);
+    if (groupName != null) {
+      machine.onGroupName(groupName);
+    }
     return machine;
   }
 

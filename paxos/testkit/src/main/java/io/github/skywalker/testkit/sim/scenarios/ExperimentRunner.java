@@ -7,6 +7,7 @@ import io.github.skywalker.testkit.sim.checks.HostedMachines;
 import io.github.skywalker.testkit.sim.checks.Outputs;
 import io.github.skywalker.testkit.sim.checks.ReplicaStates;
 import io.github.skywalker.testkit.sim.checks.TimerTrial;
+import io.github.skywalker.testkit.sim.checks.WrongKeys;
 import io.github.skywalker.testkit.sim.world.Experiment;
 import io.github.skywalker.testkit.sim.world.Reduction;
 import io.github.skywalker.testkit.sim.world.Scenario;
@@ -35,6 +36,7 @@ public final class ExperimentRunner {
           ReplicaStates.EQUAL_EFFECTS,
           ReplicaStates.EQUAL_ANSWERS,
           HostedMachine.NO_EXCEPTION,
+          WrongKeys.OWN_KEY,
           TimerTrial.ENDING_WAKE_UPS,
           Outputs.CHECKED_OUTPUTS);
 
