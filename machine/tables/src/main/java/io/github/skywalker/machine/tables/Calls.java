@@ -59,6 +59,9 @@ final class Calls {
   /** The size of the changes that the timers of the present wake-up have made or tried. */
   private long wakeUpBytes;
 
+  /** False if the last timer that was due lay in a deleted range. */
+  private boolean hasFired;
+
   Calls(Declarations declared) {
     this.declared = declared;
     this.scopes = new Scopes(declared);
@@ -128,11 +131,11 @@ final class Calls {
     }
   }
 
-  /** Returns the time of the first timer, or of the next step of a conversion. */
+  /** Returns the time of the first timer, or of the next step of a job. */
   Optional<Instant> wakeUpTime(Store store) {
     Optional<Instant> timer =
         nextDue(store).map(due -> Instant.ofEpochMilli(Layout.millisOfDue(due)));
-    Optional<Instant> step = declared.conversion().nextStep(store, groupVersion);
+    Optional<Instant> step = declared.jobs().nextStep(store, groupVersion);
     return step.isEmpty() || (timer.isPresent() && timer.get().isBefore(step.get())) ? timer : step;
   }
 
@@ -142,7 +145,7 @@ final class Calls {
 
   /**
    * Fires the first timers that are due, each in a step of its own. After the last one, it makes a
-   * step of a conversion.
+   * step of each job.
    *
    * @return whether further ones must fire before any other call. In format 8, they wait for the
    *     next instance.
@@ -161,7 +164,9 @@ final class Calls {
       int savepoint = effects.savepoint();
       try {
         steps.change(store -> fire(timer, new Transaction(store, groupVersion, cause, ahead)));
-        byName.merge(name, new FiredTimers(name, 1, 0, ""), FiredTimers::plus);
+        if (hasFired) {
+          byName.merge(name, new FiredTimers(name, 1, 0, ""), FiredTimers::plus);
+        }
       } catch (RefusedException refusal) {
         effects.rollBack(savepoint);
         steps.change(store -> postpone(timer, new Transaction(store, groupVersion, cause, ahead)));
@@ -181,13 +186,10 @@ final class Calls {
             CharMatcher.javaIsoControl().replaceFrom(timers.firstRefusal(), ' '));
       }
     }
-    Conversion conversion = declared.conversion();
-    if (due == null
-        && steps
-            .read(store -> conversion.nextStep(store, groupVersion))
-            .filter(next -> !next.isAfter(time))
-            .isPresent()) {
-      steps.change(store -> conversion.step(new Transaction(store, groupVersion, cause)));
+    if (due == null) {
+      declared
+          .jobs()
+          .step(time, groupVersion, steps, store -> new Transaction(store, groupVersion, cause));
     }
     return due != null && format >= 9;
   }
@@ -199,8 +201,12 @@ final class Calls {
 
   private void fire(byte[] timer, Transaction transaction) {
     Declarations.Stored found = declared.timersOf(timer);
-    var _ = transaction.setTimer(timer, null);
+    hasFired = transaction.setTimer(timer, null);
     try {
+      if (!hasFired) {
+        transaction.finish();
+        return;
+      }
       change(
           transaction,
           () -> requireNonNull(found.timers()).fire(found.form(), timer, groupVersion));

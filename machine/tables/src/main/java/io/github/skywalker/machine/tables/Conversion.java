@@ -2,7 +2,6 @@ package io.github.skywalker.machine.tables;
 
 import io.github.skywalker.machine.tables.Declarations.Stored;
 import java.nio.ByteBuffer;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -11,15 +10,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the stored entries to the version of the group, in steps that are wake-ups of the machine.
- * It moves the entries of replaced forms, deletes those of removed tables, and rewrites the rows
- * with removed fields, all in the order of their stored keys. Thread: apply loop.
+ * Brings the stored entries to the version of the group, in steps. It moves the entries of replaced
+ * forms, deletes those of removed tables, and rewrites the rows with removed fields, all in the
+ * order of their stored keys. Thread: apply loop.
  */
-final class Conversion {
-  // These numbers affect the state, so all releases must agree on them.
-  private static final int STEP_ENTRIES = 256;
-  private static final int STEP_BYTES = 1 << 20;
-  private static final long PAUSE_MILLIS = 10;
+final class Conversion implements Job {
+  /** It affects the state, so all releases must agree on it. */
+  private static final int STEP_ROWS = 256;
 
   private static final byte[] START = {};
 
@@ -29,11 +26,10 @@ final class Conversion {
    * @param done all entries have the forms of this version
    * @param target the version of the last step
    * @param entries the number of entries that were converted for the target
-   * @param nextMillis the time of the next step
    * @param cursor the lower keys are converted to the target
    */
-  record Progress(int done, int target, long entries, long nextMillis, byte[] cursor) {
-    private static final Progress NONE = new Progress(0, 0, 0, 0, START);
+  record Progress(int done, int target, long entries, byte[] cursor) {
+    private static final Progress NONE = new Progress(0, 0, 0, START);
 
     static Progress of(Store store) {
       byte[] stored = store.get(Layout.CONVERSION);
@@ -45,16 +41,14 @@ final class Conversion {
           in.getInt(),
           in.getInt(),
           in.getLong(),
-          in.getLong(),
           Arrays.copyOfRange(stored, in.position(), stored.length));
     }
 
     private byte[] toBytes() {
-      return ByteBuffer.allocate(2 * Integer.BYTES + 2 * Long.BYTES + cursor.length)
+      return ByteBuffer.allocate(2 * Integer.BYTES + Long.BYTES + cursor.length)
           .putInt(done)
           .putInt(target)
           .putLong(entries)
-          .putLong(nextMillis)
           .put(cursor)
           .array();
     }
@@ -68,13 +62,8 @@ final class Conversion {
   /** For the machines whose tables have never changed. */
   static final Conversion NONE = new Conversion(List.of());
 
-  private record Shown(int version, long converted, long total) {}
-
   /** The forms that end or lose a field in any version, in the order of their stored keys. */
   private final List<Stored> sources;
-
-  /** Null unless a conversion runs. Thread: any. */
-  private volatile @Nullable Shown shown;
 
   private Conversion(List<Stored> sources) {
     this.sources = sources;
@@ -90,33 +79,29 @@ final class Conversion {
     return sources.isEmpty() ? NONE : new Conversion(sources);
   }
 
-  /** Returns the time of the next step; empty if all entries have the forms of a version. */
-  Optional<Instant> nextStep(Store store, int version) {
+  @Override
+  public boolean isPending(Store stored, int version) {
     if (sources.isEmpty()) {
-      return Optional.empty();
+      return false;
     }
-    Progress progress = Progress.of(store);
-    if (sources.stream()
-        .noneMatch(source -> source.form().lastChangeUpTo(version) > progress.done)) {
-      shown = null;
-      return Optional.empty();
-    }
-    boolean hasBegun = progress.target == version;
-    shown = new Shown(version, hasBegun ? progress.entries : 0, store.entries());
-    return Optional.of(Instant.ofEpochMilli(hasBegun ? progress.nextMillis : 0));
+    int done = Progress.of(stored).done;
+    return sources.stream().anyMatch(source -> source.form().lastChangeUpTo(version) > done);
   }
 
-  /** Describes the progress as of the last call of {@link #nextStep}. Thread: any. */
-  Optional<String> describe() {
-    return Optional.ofNullable(shown)
-        .map(now ->
-            String.format(
-                "converting to version %s: %s rows are done, and the group has %s",
-                now.version, now.converted, now.total));
+  @Override
+  public Optional<String> describe(Store stored, int version) {
+    if (!isPending(stored, version)) {
+      return Optional.empty();
+    }
+    Progress progress = Progress.of(stored);
+    return Optional.of(
+        String.format(
+            "converting to version %s: %s rows are done, and the group has %s",
+            version, progress.target == version ? progress.entries : 0, stored.entries()));
   }
 
-  /** Converts the next entries. */
-  void step(Transaction transaction) {
+  @Override
+  public void step(Transaction transaction) {
     int version = transaction.version;
     Progress before = transaction.progress();
     long earlier = before.target == version ? before.entries : 0;
@@ -131,24 +116,27 @@ final class Conversion {
       byte[] start = Layout.isBefore(prefix, cursor) ? cursor : prefix;
       for (Entries rest =
               new Entries(
-                  transaction.store, start, Layout.endOfPrefix(prefix), false, STEP_ENTRIES / 4);
+                  transaction.stored, start, Layout.endOfPrefix(prefix), false, STEP_ROWS / 4);
           rest.hasNext();
           entries++) {
         Entry entry = rest.next();
-        Entry converted = convert(source, entry, version);
+        boolean isDeleted = transaction.store.deleted.hide(entry.key());
+        Entry converted = isDeleted ? null : convert(source, entry, version);
         bytes += entry.key().length + entry.value().length;
         bytes += converted == null ? 0 : converted.key().length + converted.value().length;
-        if (entries == STEP_ENTRIES || (entries > 0 && bytes > STEP_BYTES)) {
-          long next = transaction.cause().time().toEpochMilli() + PAUSE_MILLIS;
-          finish(
-              transaction,
-              new Progress(before.done, version, earlier + entries, next, entry.key()));
+        if (entries == STEP_ROWS
+            || (entries > 0 && Math.max(bytes, transaction.changedBytes()) > STEP_BYTES)) {
+          finish(transaction, new Progress(before.done, version, earlier + entries, entry.key()));
           return;
         }
-        replace(transaction, entry, converted);
+        if (isDeleted) {
+          source.table().remove(transaction, source.form(), entry);
+        } else {
+          replace(transaction, entry, converted);
+        }
       }
     }
-    finish(transaction, new Progress(version, version, earlier + entries, 0, START));
+    finish(transaction, new Progress(version, version, earlier + entries, START));
   }
 
   /** Returns null for an entry of a removed table. */
@@ -178,7 +166,6 @@ final class Conversion {
   }
 
   private static void finish(Transaction transaction, Progress progress) {
-    var _ = transaction.store.replace(Layout.CONVERSION, progress.toBytes());
-    transaction.finish();
+    var _ = transaction.stored.replace(Layout.CONVERSION, progress.toBytes());
   }
 }

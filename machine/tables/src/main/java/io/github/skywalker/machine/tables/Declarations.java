@@ -12,6 +12,7 @@ import io.github.skywalker.api.records.Service;
 import io.github.skywalker.api.typed.RefusedException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -39,6 +40,7 @@ final class Declarations {
   private @Nullable Consumer<MessageReply> onReply;
   private Service service;
   private Conversion conversion = Conversion.NONE;
+  private Jobs jobs = Jobs.NONE;
   private volatile boolean isComplete;
 
   Declarations(Class<?> machine, Service service) {
@@ -156,6 +158,7 @@ final class Declarations {
           .ifPresent(
               key -> stored.values().forEach(each -> Scopes.requireKeyFirst(key, each.form)));
       conversion = Conversion.of(stored.values());
+      jobs = new Jobs(List.of(conversion, new Deletion(this)));
       isComplete = true;
     }
     return service;
@@ -164,6 +167,11 @@ final class Declarations {
   Conversion conversion() {
     var _ = service();
     return conversion;
+  }
+
+  Jobs jobs() {
+    var _ = service();
+    return jobs;
   }
 
   private void requireFunctions(

@@ -90,7 +90,7 @@ final class EntryFile {
       Digest digest = new Digest();
       for (byte[] key = readBytes(in, file); key.length > 0; key = readBytes(in, file)) {
         byte[] value = readBytes(in, file);
-        if (Layout.isState(key)) {
+        if (Layout.isInDigest(key)) {
           digest.change(key, null, value);
         }
         entries.accept(new Entry(key, value));

@@ -26,6 +26,9 @@ final class Forms {
   /** The highest version that adds or converts the table, or removes one of its fields; else 0. */
   private final int lastChange;
 
+  /** Counts the changes, so that an iterator can tell whether its page is current. */
+  long changes;
+
   Forms(TableHistory<?, ?> history) {
     List<Stage> stages = history.stages;
     List<Form> forms = new ArrayList<>();
@@ -57,7 +60,7 @@ final class Forms {
   /** Returns the forms that can have entries, the active one first. */
   private List<Form> live(Transaction transaction) {
     if (all.size() == 1) {
-      last.keys.checkStored(transaction.store);
+      last.keys.checkStored(transaction.stored);
       return activeIn(transaction.version) == null ? List.of() : all;
     }
     Conversion.Progress progress = transaction.progress();
@@ -103,14 +106,32 @@ final class Forms {
     var _ = transaction.cause();
     scopeOf(transaction).require(key);
     boolean hasExisted = false;
+    changes++;
     List<Form> live = live(transaction);
     for (Form form : live) {
       byte[] stored = form == last ? key : last.keyIn(form, key);
-      if (stored != null && (form == live.getFirst() || transaction.store.get(stored) != null)) {
+      if (stored != null && (form == live.getFirst() || transaction.stored.get(stored) != null)) {
         hasExisted |= set(transaction, stored, null);
       }
     }
     return hasExisted;
+  }
+
+  /** Deletes the entries from one key up to another, which is excluded. */
+  void deleteRange(Transaction transaction, byte[] from, byte[] to) {
+    var _ = transaction.cause();
+    changes++;
+    transaction.together(() -> {
+      for (Form form : live(transaction)) {
+        new RangeInForm(transaction, last, form, from, to)
+            .forEachRun((start, end) -> Deletion.delete(transaction, this, form, start, end));
+      }
+    });
+  }
+
+  /** Removes a stored entry, which may lie in a deleted range. */
+  void remove(Transaction transaction, Form form, Entry entry) {
+    var _ = set(transaction, entry.key(), null);
   }
 
   /**
@@ -139,10 +160,11 @@ final class Forms {
     if (version < lastChange) {
       requireConvertible(active, stored, version);
     }
+    changes++;
     var _ = set(transaction, stored.key(), stored.value());
     for (Form form : live.subList(1, live.size())) {
       byte[] former = last.keyIn(form, key);
-      if (former != null && transaction.store.get(former) != null) {
+      if (former != null && transaction.stored.get(former) != null) {
         var _ = set(transaction, former, null);
       }
     }

@@ -18,24 +18,33 @@ import java.util.regex.Pattern;
  * 'd' time 't' name 0 fields nothing; sorts the timers by their times
  * 'n'                        the first key that begins with 'd'
  * 'h'                        the {@link Digest}; only in RocksDB
+ * 'x' end                    the number and the start of one of the {@link DeletedRanges}
+ * 'w' number key             nothing; marks an entry that was written after that deletion
+ * 'y'                        the {@link DeletedRanges.Progress}
+ * 'p'                        the time of the next step of the {@link Jobs}
  * 'm'                        the {@link Conversion.Progress}
  * 's'                        the description of the types that have written an imported state
  * </pre>
  *
  * <p>The name of a converted {@link Form} ends with {@code @} and its version. The first two kinds
- * are the state, and enter the digest. An entry contains nothing of its group, such as a number for
- * its table. Its fields can be read without their classes. So all entries with a given first field
- * can be found, and moved to another group.
+ * are the state. They enter the digest, and so do 'x' and 'w'. An entry contains nothing of its
+ * group, such as a number for its table. Its fields can be read without their classes. So all
+ * entries with a given first field can be found, and moved to another group.
  */
 final class Layout {
   private static final byte ROW = 'r';
   private static final byte TIMER = 't';
   private static final byte DUE = 'd';
+  private static final byte DELETED = 'x';
+  private static final byte SURVIVOR = 'w';
 
   static final byte[] DUE_END = {DUE + 1};
   static final byte[] NEXT_DUE = {'n'};
   static final byte[] DIGEST = {'h'};
   static final byte[] CONVERSION = {'m'};
+  static final byte[] DELETED_END = {DELETED + 1};
+  static final byte[] DELETION = {'y'};
+  static final byte[] NEXT_STEP = {'p'};
   static final byte[] IMPORTED_TYPES = {'s'};
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
@@ -72,12 +81,19 @@ final class Layout {
         || Arrays.equals(key, NEXT_DUE)
         || Arrays.equals(key, DIGEST)
         || Arrays.equals(key, CONVERSION)
+        || (key.length > 1 && isInDigest(key))
+        || Arrays.equals(key, DELETION)
+        || Arrays.equals(key, NEXT_STEP)
         || Arrays.equals(key, IMPORTED_TYPES);
   }
 
   /** Returns whether an entry is a row or a timer. */
   static boolean isState(byte[] key) {
     return key[0] == ROW || key[0] == TIMER;
+  }
+
+  static boolean isInDigest(byte[] key) {
+    return isState(key) || key[0] == DELETED || key[0] == SURVIVOR;
   }
 
   static boolean ordersTimers(byte[] key) {
@@ -114,6 +130,24 @@ final class Layout {
     return Arrays.copyOfRange(due, 1 + Long.BYTES, due.length);
   }
 
+  /** Returns the key of a deleted range with an end. */
+  static byte[] deleted(byte[] end) {
+    return ByteBuffer.allocate(1 + end.length).put(DELETED).put(end).array();
+  }
+
+  /** Returns the key that marks an entry in the deleted range with a number. */
+  static byte[] survivor(long number, byte[] key) {
+    return ByteBuffer.allocate(1 + Long.BYTES + key.length)
+        .put(SURVIVOR)
+        .putLong(number)
+        .put(key)
+        .array();
+  }
+
+  static byte[] keyOfSurvivor(byte[] mark) {
+    return Arrays.copyOfRange(mark, 1 + Long.BYTES, mark.length);
+  }
+
   /** Returns the key that immediately follows a key. */
   static byte[] after(byte[] key) {
     return Arrays.copyOf(key, key.length + 1);
@@ -124,6 +158,14 @@ final class Layout {
     byte[] end = after(prefix);
     end[prefix.length] = (byte) 0xFF;
     return end;
+  }
+
+  static byte[] lower(byte[] key, byte[] other) {
+    return isBefore(key, other) ? key : other;
+  }
+
+  static byte[] higher(byte[] key, byte[] other) {
+    return isBefore(key, other) ? other : key;
   }
 
   static boolean isBefore(byte[] key, byte[] other) {

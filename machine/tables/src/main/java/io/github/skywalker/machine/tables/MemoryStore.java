@@ -4,7 +4,6 @@ import io.github.skywalker.api.Checkpoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -19,6 +18,8 @@ final class MemoryStore implements Store, Calls.Steps, Checkpoint {
 
   /** The heap for an entry besides its bytes: two arrays, and their places in a half-full node. */
   private static final int ENTRY_BYTES = 64;
+
+  private static final byte[] END = {(byte) 0xFF};
 
   private final StoredRows storedRows;
 
@@ -130,10 +131,8 @@ final class MemoryStore implements Store, Calls.Steps, Checkpoint {
   @Override
   public OptionalLong verify(Path directory) throws IOException {
     long rows = 0;
-    for (Optional<byte[]> next = Optional.of(new byte[0]); next.isPresent(); ) {
-      StoredRows.Step step = storedRows.check(this, next.get());
-      rows += step.rows();
-      next = step.next();
+    for (Entries all = new Entries(this, new byte[0], END, false, 1); all.hasNext(); ) {
+      rows += storedRows.check(all.next()) ? 1 : 0;
     }
     return OptionalLong.of(rows);
   }

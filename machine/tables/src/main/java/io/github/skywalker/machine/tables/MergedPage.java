@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one page of a table that has rows in earlier forms, in the order of the last one. An
@@ -59,21 +58,20 @@ final class MergedPage {
   }
 
   private void collect(Form form) {
-    int kept = keptFieldsSince(form);
+    RangeInForm range = new RangeInForm(transaction, last, form, from, to);
     Entries rows =
-        new Entries(
-            transaction.store, startIn(form, kept), endIn(form, kept), isDescending, limit + 1);
+        new Entries(transaction.store, range.start(), range.end(), isDescending, limit + 1);
     int found = 0;
     byte[] shared = null;
     while (rows.hasNext()) {
       byte[] stored = rows.next().key();
-      byte[] fields = kept == Integer.MAX_VALUE ? stored : form.keys.firstFields(stored, kept);
+      byte[] fields = range.orderedFields(stored);
       if (found >= limit && !Arrays.equals(fields, shared)) {
         return;
       }
       shared = fields;
       byte[] key = last.keyFrom(form, stored);
-      if (!Layout.isBefore(key, from) && Layout.isBefore(key, to)) {
+      if (range.contains(key)) {
         found++;
         first.put(key, new Stored(form, stored));
         if (first.size() > limit) {
@@ -81,33 +79,5 @@ final class MergedPage {
         }
       }
     }
-  }
-
-  /** Returns {@link Integer#MAX_VALUE} if the keys have not changed. */
-  @SuppressWarnings("ReferenceEquality") // Each form is one object.
-  private int keptFieldsSince(Form earlier) {
-    int kept = Integer.MAX_VALUE;
-    for (Form form = last; form != earlier; form = requireNonNull(form.former)) {
-      kept = form.stage.ofKeys() == null ? kept : Math.min(kept, form.stage.keptFields());
-    }
-    return kept;
-  }
-
-  /** Leaves out the converted rows, because RocksDB would step over each of their deletions. */
-  private byte[] startIn(Form form, int kept) {
-    byte[] fields = keptOf(from, kept);
-    byte[] start = form.keys.withPrefix(fields == null ? from : fields);
-    byte[] cursor = transaction.progress().cursorIn(transaction.version);
-    return form.hasEndedIn(transaction.version) && Layout.isBefore(start, cursor) ? cursor : start;
-  }
-
-  private byte[] endIn(Form form, int kept) {
-    byte[] fields = keptOf(to, kept);
-    return form.keys.withPrefix(fields == null ? to : Layout.endOfPrefix(fields));
-  }
-
-  /** Returns null if the bound has no more than these fields, and so holds for all forms. */
-  private byte @Nullable [] keptOf(byte[] bound, int kept) {
-    return kept == Integer.MAX_VALUE ? null : last.keys.firstFields(bound, kept);
   }
 }

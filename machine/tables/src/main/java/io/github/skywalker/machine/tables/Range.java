@@ -99,6 +99,18 @@ public final class Range<K, V> implements Iterable<Row<K, V>> {
     return list;
   }
 
+  /**
+   * Deletes all rows of the range, however many they are. Readers no longer see them, and later
+   * changes in the range are not affected. The library removes a large range from the store in
+   * small steps between the commands.
+   *
+   * <p>The rows count towards the limit of the call in two cases: until the upgrade from 0.8.0 is
+   * finalized, and if an unfinished {@link TableHistory#keys conversion of the keys} scatters them.
+   */
+  public void delete() {
+    table.forms.deleteRange(table.calls.present(), from, to);
+  }
+
   /** Returns the rows as a sequential stream. It is valid until the call of the machine returns. */
   public Stream<Row<K, V>> stream() {
     return StreamSupport.stream(
@@ -118,7 +130,7 @@ public final class Range<K, V> implements Iterable<Row<K, V>> {
     private Store.Page page = new Store.Page(List.of(), false);
     private int position;
     private int pageRows;
-    private long changes = table.changes;
+    private long changes = table.forms.changes;
     private long readBytes;
 
     /** Whether {@link #hasNext} has promised the row at {@link #position}. */
@@ -135,8 +147,8 @@ public final class Range<K, V> implements Iterable<Row<K, V>> {
       if (isPromised) {
         return true;
       }
-      if (changes != table.changes) {
-        changes = table.changes;
+      if (changes != table.forms.changes) {
+        changes = table.forms.changes;
         pageRows = 1;
         read();
       } else if (position == page.entries().size() && !page.isLast()) {

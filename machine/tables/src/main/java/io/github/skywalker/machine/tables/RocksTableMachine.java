@@ -206,7 +206,7 @@ public final class RocksTableMachine extends RocksMachine<Command<?>, Query<?>, 
     byte[] stored = null;
     while (rows.hasNext()) {
       Row row = rows.next();
-      if (Layout.isState(row.key())) {
+      if (Layout.isInDigest(row.key())) {
         derived.add(row.key(), row.value(), expect);
       } else if (Layout.ordersTimers(row.key())) {
         wrongOrder.change(row.key(), null, row.value());

@@ -17,8 +17,7 @@ interface Store {
    * Returns the first entries from one key up to another, which is excluded, or the last ones in
    * descending order.
    *
-   * @param limit positive. Fewer entries are returned only if the range has no more, or if they are
-   *     large.
+   * @param limit positive. A page with fewer entries need not be the last one.
    */
   Page page(byte[] from, byte[] to, boolean isDescending, int limit);
 

@@ -41,7 +41,14 @@ record StoredRows(Declarations declared, Calls calls) {
     byte[] last = null;
     for (int i = 0; i < page.size() && bytes < STEP_BYTES; i++) {
       Entry entry = page.get(i);
-      rows += check(entry) ? 1 : 0;
+      try {
+        rows += check(entry) ? 1 : 0;
+      } catch (UnfitException unfit) {
+        if (new DeletedRanges(store).hide(entry.key())) {
+          return new Step(rows, Optional.of(entry.key())); // Waits until it is removed.
+        }
+        throw unfit;
+      }
       bytes += entry.key().length + entry.value().length;
       last = entry.key();
     }

@@ -23,9 +23,6 @@ public final class Table<K, V> {
   final Forms forms;
   final KeyCodec<K> keys;
 
-  /** Counts the changes, so that an iterator can tell whether its page is current. */
-  long changes;
-
   @SuppressWarnings("unchecked") // The history ends with these types.
   Table(Calls calls, TableHistory<K, V> history) {
     this.calls = calls;
@@ -59,12 +56,10 @@ public final class Table<K, V> {
       forms.last.requireKnownIn(value, version);
     }
     forms.put(transaction, stored, bytes);
-    changes++;
   }
 
   /** Deletes the row of a key, and returns whether it has existed. */
   public boolean delete(K key) {
-    changes++;
     return forms.delete(calls.present(), keys.encode(key));
   }
 

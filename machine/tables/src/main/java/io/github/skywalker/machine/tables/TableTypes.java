@@ -29,7 +29,7 @@ abstract class TableTypes implements MachineTypes {
   @Override
   public Checked checkState(byte[] position) {
     return read(store -> {
-      if (rows.declared().conversion().nextStep(store, rows.calls().groupVersion).isPresent()) {
+      if (rows.declared().conversion().isPending(store, rows.calls().groupVersion)) {
         return new Checked(0, Optional.of(position), Optional.empty());
       }
       try {
@@ -43,6 +43,6 @@ abstract class TableTypes implements MachineTypes {
 
   @Override
   public Optional<String> conversion() {
-    return rows.declared().conversion().describe();
+    return rows.declared().jobs().describe();
   }
 }

@@ -68,6 +68,15 @@ public final class Timers<K> {
     return forms.delete(calls.present(), keys.encode(key));
   }
 
+  /**
+   * Cancels all timers whose keys begin with some fields, however many they are. See {@link
+   * Table#prefix} and {@link Range#delete}.
+   */
+  public void cancelAll(Object... firstFields) {
+    byte[] prefix = keys.encodePrefix(firstFields, false);
+    forms.deleteRange(calls.present(), prefix, Layout.endOfPrefix(prefix));
+  }
+
   /** Returns the time of the timer of a key; empty if none is set. */
   public Optional<Instant> get(K key) {
     byte[] millis = forms.get(calls.present(), keys.encode(key));

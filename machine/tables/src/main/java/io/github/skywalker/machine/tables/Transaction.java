@@ -30,7 +30,10 @@ final class Transaction {
   /** The circumstances of a call that may change the state, as in an {@link Execution}. */
   record Cause(Instant time, Effects effects, Optional<String> sender, int format) {}
 
-  final Store store;
+  /** All entries, including those of deleted ranges. */
+  final Store stored;
+
+  final VisibleEntries store;
 
   /** The version of the group. */
   final int version;
@@ -48,6 +51,9 @@ final class Transaction {
   private long changedBytes;
   private long growth;
 
+  /** Null unless {@link #together} has left incomplete changes. */
+  private @Nullable RuntimeException failure;
+
   /** The lowest key that was added to the order of the timers, or removed; null if none was. */
   private byte @Nullable [] lowestDue;
 
@@ -63,7 +69,8 @@ final class Transaction {
   Transaction(Store store, int version, @Nullable Cause cause, @Nullable DueTimers dueTimers) {
     this.version = version;
     this.dueTimers = dueTimers;
-    this.store = store;
+    this.stored = store;
+    this.store = new VisibleEntries(store);
     this.cause = cause;
   }
 
@@ -75,20 +82,22 @@ final class Transaction {
   /** Returns the progress of the conversion before the call. */
   Conversion.Progress progress() {
     if (progress == null) {
-      progress = Conversion.Progress.of(store);
+      progress = Conversion.Progress.of(stored);
     }
     return progress;
   }
 
-  /** Sets a row, or deletes it if the value is null. Returns whether it has existed. */
+  /** Sets a row, or deletes it if the value is null. Returns whether readers have seen it. */
   boolean setRow(byte[] key, byte @Nullable [] value) {
-    count(ENTRY_BYTES + key.length + (value == null ? 0L : value.length));
-    return replace(key, value) != null;
+    byte[] mark = markOf(key);
+    count(ENTRY_BYTES + key.length + (value == null ? 0L : value.length) + bytesOf(mark));
+    return updateMark(mark, replace(key, value), value != null);
   }
 
-  /** Sets a timer, or cancels it if the time is null. Returns whether it has existed. */
+  /** Sets a timer, or cancels it if the time is null. Returns whether readers have seen it. */
   boolean setTimer(byte[] key, @Nullable Long millis) {
-    count(ENTRIES_OF_TIMER * (ENTRY_BYTES + key.length + 1L + Long.BYTES));
+    byte[] mark = markOf(key);
+    count(ENTRIES_OF_TIMER * (ENTRY_BYTES + key.length + 1L + Long.BYTES) + bytesOf(mark));
     byte[] former = replace(key, millis == null ? null : Longs.toByteArray(millis));
     if (former != null) {
       replaceDue(Layout.due(Longs.fromByteArray(former), key), null);
@@ -96,7 +105,41 @@ final class Transaction {
     if (millis != null) {
       replaceDue(Layout.due(millis, key), NOTHING);
     }
-    return former != null;
+    return updateMark(mark, former, millis != null);
+  }
+
+  /** Returns the mark that an entry needs to be seen; null outside the deleted ranges. */
+  private byte @Nullable [] markOf(byte[] key) {
+    DeletedRanges.Deleted range = store.deleted.containing(key);
+    return range == null ? null : range.mark(key);
+  }
+
+  private static long bytesOf(byte @Nullable [] mark) {
+    return mark == null ? 0 : ENTRY_BYTES + mark.length;
+  }
+
+  /** Returns whether readers have seen the former value. */
+  private boolean updateMark(byte @Nullable [] mark, byte @Nullable [] former, boolean exists) {
+    return mark == null ? former != null : write(mark, exists ? NOTHING : null) != null;
+  }
+
+  /** Changes a deleted range or a mark. That is no growth, so a full disk allows a deletion. */
+  void setRecordOfDeletion(byte[] key, byte @Nullable [] value) {
+    count(ENTRY_BYTES + key.length + (value == null ? 0L : value.length));
+    var _ = write(key, value);
+  }
+
+  /**
+   * Makes changes that belong together. If they end with an exception, the call fails, even if its
+   * function catches the exception.
+   */
+  void together(Runnable changes) {
+    try {
+      changes.run();
+    } catch (RuntimeException incomplete) {
+      failure = incomplete;
+      throw incomplete;
+    }
   }
 
   private void count(long bytes) {
@@ -109,9 +152,14 @@ final class Transaction {
   }
 
   private byte @Nullable [] replace(byte[] key, byte @Nullable [] value) {
-    byte[] former = store.replace(key, value);
-    changes.change(key, former, value);
+    byte[] former = write(key, value);
     growth += size(key, value) - size(key, former);
+    return former;
+  }
+
+  private byte @Nullable [] write(byte[] key, byte @Nullable [] value) {
+    byte[] former = stored.replace(key, value);
+    changes.change(key, former, value);
     return former;
   }
 
@@ -120,7 +168,7 @@ final class Transaction {
   }
 
   private void replaceDue(byte[] due, byte @Nullable [] value) {
-    store.setUnread(due, value);
+    stored.setUnread(due, value);
     if (value == null && dueTimers != null) {
       removedDue.add(due);
     }
@@ -141,25 +189,28 @@ final class Transaction {
 
   /** Completes the changes of a call that has succeeded. */
   void finish() {
+    if (failure != null) {
+      throw failure;
+    }
     if (lowestDue != null) {
       updateNextDue(lowestDue);
     }
     if (!changes.isZero()) {
-      store.addToDigest(changes);
+      stored.addToDigest(changes);
     }
   }
 
   /** The first timer is stored, because RocksDB would search it behind all that have ended. */
   private void updateNextDue(byte[] lowestChanged) {
-    byte[] due = dueTimers == null ? null : dueTimers.firstAfter(removedDue, lowestChanged, store);
+    byte[] due = dueTimers == null ? null : dueTimers.firstAfter(removedDue, lowestChanged, stored);
     if (due != null) {
-      var _ = store.replace(Layout.NEXT_DUE, due);
+      var _ = stored.replace(Layout.NEXT_DUE, due);
       return;
     }
-    byte[] next = store.get(Layout.NEXT_DUE);
+    byte[] next = stored.get(Layout.NEXT_DUE);
     if (next == null || !Layout.isBefore(next, lowestChanged)) {
-      List<Entry> first = store.page(lowestChanged, Layout.DUE_END, false, 1).entries();
-      var _ = store.replace(Layout.NEXT_DUE, first.isEmpty() ? null : first.get(0).key());
+      List<Entry> first = stored.page(lowestChanged, Layout.DUE_END, false, 1).entries();
+      var _ = stored.replace(Layout.NEXT_DUE, first.isEmpty() ? null : first.get(0).key());
     }
   }
 }

@@ -130,8 +130,8 @@ final class ConversionTest {
         }
       }
 
-      for (int steps = converted.finishConversion(); steps > 0; steps--) {
-        var _ = reference.call(10, _ -> "");
+      while (converted.conversion().isPresent()) {
+        compare(10, _ -> "");
       }
       compare(0, machine -> machine.accounts.all().list(10_000));
       assertHasOnlyItsLastForms();
@@ -158,7 +158,7 @@ final class ConversionTest {
                 rows.getFirst().forEach(row -> machine.accounts.put(row.key(), row.value()));
                 return "";
               });
-      assertTrue(rows.getFirst().size() > TENANTS * NUMBERS / 2);
+      assertTrue(rows.getFirst().size() > NUMBERS);
       assertEquals(fresh.digest(), converted.digest());
     }
   }
@@ -217,7 +217,7 @@ final class ConversionTest {
     Duration delay = Duration.ofMillis(random.nextInt(300));
     Function<First, Object> inFirst = _ -> "";
     Function<Last, Object> inLast;
-    switch (random.nextInt(9)) {
+    switch (random.nextInt(10)) {
       case 0 -> {
         inFirst =
             machine -> run(() -> machine.notes.put(old, note), () -> machine.audit.put(old, 2L));
@@ -252,12 +252,37 @@ final class ConversionTest {
                       machine.accounts.get(key),
                       machine.accounts.get(onlyNew),
                       machine.audit.get(old));
+      case 6 -> {
+        FirstKey end = new FirstKey(old.tenant, old.number + random.nextInt(100));
+        inFirst = machine -> replace(machine.notes, old, end, any -> any, note);
+        inLast =
+            machine ->
+                replace(
+                    machine.accounts, old, end, change::forward, new Account(note.length(), note));
+      }
       default -> inLast = randomRange(key, onlyNew);
     }
     if (version == 0) {
       var _ = first.call(millis, inFirst);
     }
     compare(millis, inLast);
+  }
+
+  /** Deletes the rows between two keys of a tenant, and writes most of them again. */
+  private <K, V> Object replace(
+      Table<K, V> table, FirstKey from, FirstKey to, Function<FirstKey, K> keyOf, V value) {
+    K low = keyOf.apply(from);
+    K high = keyOf.apply(to);
+    boolean isReversed = low instanceof Key && change == KeyChange.REVERSED;
+    if (change != KeyChange.SWAPPED || version >= 2) { // The first release has no such range.
+      table.all().atLeast(isReversed ? high : low).atMost(isReversed ? low : high).delete();
+    }
+    for (int number = from.number; number < Math.min(to.number, NUMBERS); number++) {
+      if (number % 7 != 0) {
+        table.put(keyOf.apply(new FirstKey(from.tenant, number)), value);
+      }
+    }
+    return "";
   }
 
   private Function<Last, Object> randomRange(Key key, Key onlyNew) {

@@ -1,0 +1,70 @@
+package io.github.skywalker.machine.tables;
+
+import com.google.common.primitives.Longs;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Runs the {@link Job}s of a machine in its wake-ups, so that all replicas make each step between
+ * the same two commands. A wake-up makes one step of each pending job. Thread: apply loop.
+ */
+final class Jobs {
+  /** It affects the state, so all releases must agree on it. */
+  private static final long PAUSE_MILLIS = 10;
+
+  static final Jobs NONE = new Jobs(List.of());
+
+  private final List<Job> all;
+
+  /** Empty unless work remains. Thread: any. */
+  private volatile String shown = "";
+
+  Jobs(List<Job> all) {
+    this.all = all;
+  }
+
+  /** Returns the time of the next steps; empty if no job is pending. */
+  Optional<Instant> nextStep(Store stored, int version) {
+    String progress = "";
+    boolean isPending = false;
+    for (Job job : all) {
+      Optional<String> ofJob = job.describe(stored, version);
+      if (ofJob.isPresent()) {
+        progress = progress.isEmpty() ? ofJob.get() : progress + "; " + ofJob.get();
+        isPending = isPending || job.isPending(stored, version);
+      }
+    }
+    shown = progress;
+    if (!isPending) {
+      return Optional.empty();
+    }
+    byte[] next = stored.get(Layout.NEXT_STEP);
+    return Optional.of(Instant.ofEpochMilli(next == null ? 0 : Longs.fromByteArray(next)));
+  }
+
+  /** Describes the progress as of the last call of {@link #nextStep}. Thread: any. */
+  Optional<String> describe() {
+    return Optional.of(shown).filter(text -> !text.isEmpty());
+  }
+
+  /** Makes the steps that are due at a time. */
+  void step(Instant time, int version, Calls.Steps steps, Function<Store, Transaction> begin)
+      throws Exception {
+    if (steps.read(stored -> nextStep(stored, version)).map(time::isBefore).orElse(true)) {
+      return;
+    }
+    for (Job job : all) {
+      if (steps.read(stored -> job.isPending(stored, version))) {
+        steps.change(stored -> {
+          Transaction transaction = begin.apply(stored);
+          job.step(transaction);
+          long next = time.toEpochMilli() + PAUSE_MILLIS;
+          var _ = stored.replace(Layout.NEXT_STEP, Longs.toByteArray(next));
+          transaction.finish();
+        });
+      }
+    }
+  }
+}
