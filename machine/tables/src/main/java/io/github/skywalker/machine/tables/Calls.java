@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.primitives.Bytes;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FiredTimers;
@@ -114,6 +115,19 @@ final class Calls {
     Transaction transaction = new Transaction(store, groupVersion, causeOf(execution));
     transaction.scope = scopes.ofKey(Optional.empty(), groupVersion);
     change(transaction, () -> declared.takeReply(reply));
+  }
+
+  /** Deletes all rows and timers of a key in the present call. */
+  void deleteKey(byte[] key) {
+    Transaction transaction = present();
+    var _ = transaction.cause();
+    byte[] field = StoredKeys.field(service().key().orElseThrow().type(), key);
+    for (Forms table : declared.tables()) {
+      byte[] prefix = Bytes.concat(table.last.keys.prefix, field);
+      if (!table.last.hasEndedIn(transaction.version)) {
+        table.deleteRange(transaction, prefix, Layout.endOfPrefix(prefix));
+      }
+    }
   }
 
   private static Transaction.Cause causeOf(Execution execution) {

@@ -11,6 +11,7 @@ import io.github.skywalker.api.records.Result;
 import io.github.skywalker.api.records.Service;
 import io.github.skywalker.api.typed.RefusedException;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -167,6 +168,15 @@ final class Declarations {
   Conversion conversion() {
     var _ = service();
     return conversion;
+  }
+
+  /** Returns all tables and timers, in the order of their first stored names. */
+  List<Forms> tables() {
+    return stored.values().stream()
+        .filter(each -> each.form.former == null)
+        .sorted(Comparator.comparing(each -> each.form.storedName()))
+        .map(Stored::table)
+        .toList();
   }
 
   Jobs jobs() {

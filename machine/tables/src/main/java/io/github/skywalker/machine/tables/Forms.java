@@ -120,6 +120,7 @@ final class Forms {
   /** Deletes the entries from one key up to another, which is excluded. */
   void deleteRange(Transaction transaction, byte[] from, byte[] to) {
     var _ = transaction.cause();
+    scopeOf(transaction).requireRange(from, to);
     changes++;
     transaction.together(() -> {
       for (Form form : live(transaction)) {

@@ -179,6 +179,22 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
     return calls.present().cause().sender();
   }
 
+  /**
+   * Deletes all rows and timers of the {@linkplain Service#withKey key} of the present call,
+   * however many they are, as {@link Range#delete} does.
+   *
+   * @throws IllegalStateException in a query, and in a call without a key
+   */
+  protected final void deleteKey() {
+    byte[] key = calls.present().scope.key();
+    if (key == null) {
+      throw new IllegalStateException(
+          "deleteKey needs a call with a key. Declare the key with Service.withKey, and give the"
+              + " command that field");
+    }
+    calls.deleteKey(key);
+  }
+
   /* The machine in memory. */
 
   /** Returns the {@linkplain Service#version version of the service}, including its rows. */
