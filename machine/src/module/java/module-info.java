@@ -15,6 +15,8 @@ module io.github.skywalker.machine {
   exports io.github.skywalker.machine.feed to
       io.github.skywalker.paxos,
       io.github.skywalker.testkit;
+  exports io.github.skywalker.machine.history to
+      io.github.skywalker.paxos;
   exports io.github.skywalker.machine.space to
       io.github.skywalker.machine.rocksdb,
       io.github.skywalker.paxos;

@@ -236,6 +236,19 @@ public interface ClusterControl {
       int group, long instance, int file, long offset, int length);
 
   /**
+   * Reads the notes with one key from the {@linkplain GroupOptions#historyTime history} that this
+   * node has of a group, backwards. The group may have left the node. Where this node has a gap,
+   * another one may continue. Programs use the commands {@code history} and {@code restore-key} of
+   * the tool instead.
+   *
+   * @param from {@link HistoryPage.Position#at} an instance, or {@link HistoryPage#next}
+   * @param sinceMillis the instances before this time of the group are not needed
+   * @return a page with less than 1 MiB, which may be empty before the last one
+   */
+  CompletableFuture<HistoryPage> readHistory(
+      int group, byte[] key, HistoryPage.Position from, long sinceMillis);
+
+  /**
    * Carries out one step in the creation of a group from a state. Only the class {@code
    * GroupImport} knows the content of a step and of its result.
    *

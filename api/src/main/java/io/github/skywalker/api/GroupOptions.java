@@ -57,6 +57,7 @@ public final class GroupOptions {
       boolean hasKeptCheckpoints,
       long keptInstances,
       boolean hasKeptInstances,
+      Duration historyTime,
       long digestInstances) {}
 
   private static final SharedValues<Settings, Settings> SHARED = new SharedValues<>(same -> same);
@@ -117,6 +118,7 @@ public final class GroupOptions {
                 builder.hasKeptCheckpoints,
                 builder.keptInstances,
                 builder.hasKeptInstances,
+                builder.historyTime,
                 builder.digestInstances));
   }
 
@@ -480,6 +482,19 @@ public final class GroupOptions {
   }
 
   /**
+   * The time for which each node keeps the history of the group, for the commands {@code history}
+   * and {@code restore-key} of the tool. It is shorter if {@link NodeOptions#maxHistoryBytes} or
+   * the disk is too small. Only a machine with a {@link StateMachine#historySource} has a history,
+   * such as one with tables and a key. The history has the commands and the former values of rows,
+   * also after their group is deleted. It is deleted in steps of a sixteenth of this time.
+   *
+   * <p>Default: 1 day. Zero keeps none.
+   */
+  public Duration historyTime() {
+    return values.historyTime;
+  }
+
+  /**
    * Returns whether the program has set {@link #checkpointInstances} to at least its default. If
    * not, the group also takes a checkpoint when a start of its node would execute too many commands
    * of all groups.
@@ -598,6 +613,7 @@ public final class GroupOptions {
     private boolean hasKeptCheckpoints;
     private long keptInstances = 10_000;
     private boolean hasKeptInstances;
+    private Duration historyTime = Duration.ofDays(1);
     private long digestInstances = 100_000;
     private final List<MasterListener> masterListeners = new ArrayList<>();
     private final List<MembershipListener> membershipListeners = new ArrayList<>();
@@ -882,6 +898,13 @@ public final class GroupOptions {
     public Builder keptCheckpoints(int count) {
       this.keptCheckpoints = Checks.between("GroupOptions.keptCheckpoints", count, 1, 100);
       this.hasKeptCheckpoints = true;
+      return this;
+    }
+
+    /** Sets {@link GroupOptions#historyTime}: zero to 10 years. */
+    public Builder historyTime(Duration time) {
+      this.historyTime =
+          Checks.between("GroupOptions.historyTime", time, Duration.ZERO, Duration.ofDays(3653));
       return this;
     }
 

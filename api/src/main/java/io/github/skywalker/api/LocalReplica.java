@@ -38,6 +38,13 @@ public interface LocalReplica {
   int group();
 
   /**
+   * Proposes a command of an operator's tool at this replica. It enters the log as {@link
+   * Validity#VALID} without the {@link CommandCheck}. So a machine can have commands that its check
+   * refuses to all clients and messages. The node does not repeat the proposal.
+   */
+  CompletableFuture<ProposeResult> proposeAsOperator(int machine, byte[] command);
+
+  /**
    * Runs a function that reads from the machines of the group. It runs between two executions, so
    * the machines need no locks. It delays the next execution, so it must be fast, and it must not
    * wait for the group.

@@ -433,6 +433,17 @@ public final class NodeOptions {
   }
 
   /**
+   * The most bytes on disk for the {@linkplain GroupOptions#historyTime history} of all groups of
+   * this node. Beyond that, and whenever the disk is short of space, the oldest history is deleted.
+   * A start does not read the history.
+   *
+   * <p>Default: 1 GiB. Zero keeps none.
+   */
+  public long maxHistoryBytes() {
+    return values.maxHistoryBytes;
+  }
+
+  /**
    * The size of the largest network frame that this node sends or accepts, in bytes.
    *
    * <p>Default: 32 MiB. Use the same value on all nodes, because a node refuses larger frames.
@@ -724,6 +735,7 @@ public final class NodeOptions {
     private int segmentBytes = 64 << 20;
     private long diskReserveBytes = 256L << 20;
     private long maxLogBytes; // 0 means the default.
+    private long maxHistoryBytes = 1L << 30;
     private int maxFrameBytes = 32 << 20;
     private long maxOutgoingBytes = HeapShare.of(16, 64L << 20);
     private long maxIncomingBytes = HeapShare.of(16, 64L << 20);
@@ -913,6 +925,12 @@ public final class NodeOptions {
     /** Sets {@link NodeOptions#diskReserveBytes}: at least 0. */
     public Builder diskReserveBytes(long bytes) {
       this.diskReserveBytes = Checks.atLeast("NodeOptions.diskReserveBytes", bytes, 0);
+      return this;
+    }
+
+    /** Sets {@link NodeOptions#maxHistoryBytes}: 0 to 256 GiB. */
+    public Builder maxHistoryBytes(long bytes) {
+      this.maxHistoryBytes = Checks.between("NodeOptions.maxHistoryBytes", bytes, 0, 256L << 30);
       return this;
     }
 

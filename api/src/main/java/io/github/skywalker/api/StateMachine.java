@@ -89,6 +89,16 @@ public interface StateMachine {
   }
 
   /**
+   * Returns the source of the group's history, if the machine describes its changes in the present
+   * version of the group. The node asks before each instance, and uses the first source of a group.
+   * A class that only passes the calls on to another machine should pass this call on, too.
+   * Default: empty.
+   */
+  default Optional<HistorySource> historySource() {
+    return Optional.empty();
+  }
+
+  /**
    * Tells the machine the version of its group, for the calls that have no {@link Execution}:
    * wake-ups, queries, checkpoints and digests. The version is 0 until the first call. The node
    * calls this method after an instance that has raised the version, and before it loads a

@@ -1,8 +1,11 @@
 package io.github.skywalker.machine;
 
+import io.github.skywalker.api.HistorySource;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.machine.history.HistoryFiles;
+import io.github.skywalker.machine.history.InstanceNotes;
 import io.github.skywalker.storage.checkpoint.CheckedFile;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.Clock;
@@ -42,6 +45,12 @@ public final class CommandPipeline {
 
   /** The {@link Marks#isFormat9 mark} of the present value. */
   private boolean isFormat9;
+
+  /** The time of the last value or checkpoint, in milliseconds. */
+  private long lastMillis;
+
+  /** Null between the values, and if the group keeps no history. */
+  private @Nullable InstanceNotes notes;
 
   /**
    * Asks each machine for the last instance that it has executed.
@@ -173,6 +182,7 @@ public final class CommandPipeline {
       }
     }
     Instant now = Instant.ofEpochMilli(time);
+    HistorySource history = beginNotes(instance, time);
     feed.begin(instance, time, versions, value.marks());
     List<StateMachine> woken = wakeUps.begin(instance, now, value.marks().format());
     sessions.expire(time);
@@ -217,8 +227,31 @@ public final class CommandPipeline {
       wakeUps.end(instance, woken);
       wakeUps.findNext(instance, time);
       feed.end(instance, time, versions, machines.isUsed(feed.machineId()));
+      if (notes != null && history != null) {
+        history.recordInto(null);
+        notes.end();
+      }
     }
+    notes = null;
+    lastMillis = time;
     return commands.byEntry(outputs, value.entries().size());
+  }
+
+  /** Sets {@link #notes}, and returns their source; null if no machine has one. */
+  private @Nullable HistorySource beginNotes(long instance, long time) {
+    HistoryFiles files = results.history;
+    HistorySource source = files == null ? null : machines.historySourceFor(instance);
+    notes = null;
+    if (files != null && source != null) {
+      notes = files.notes(machines.source().historyMillis(), group, instance, time, lastMillis);
+      source.recordInto(notes);
+    }
+    return source;
+  }
+
+  /** Returns the notes about the present value; null if there are none. */
+  @Nullable InstanceNotes notes() {
+    return notes;
   }
 
   /**
@@ -248,10 +281,13 @@ public final class CommandPipeline {
       long instance, long time, Commands commands, MachinePass last, ValueOutputs large)
       throws ExecutionFailedException {
     if (commands.spans().isEmpty()) {
-      return last.execute(commands);
+      return last.execute(commands, _ -> SessionOwners.NODE);
     }
     SessionTable.Pass pass = sessions.new Pass(instance, time, commands);
-    return pass.finish(last.execute(pass.due), large, id -> !machines.hasExecuted(id, instance));
+    return pass.finish(
+        last.execute(pass.due, notes == null ? _ -> SessionOwners.NODE : pass::ownerOf),
+        large,
+        id -> !machines.hasExecuted(id, instance));
   }
 
   /** Writes the outputs that the next start cannot get from an execution of the log. */
@@ -338,6 +374,7 @@ public final class CommandPipeline {
     versions.set(reached, instance, machines);
     era = Timestamp.era(timestamp);
     RequestTable table = requests();
+    lastMillis = Timestamp.millis(timestamp);
     table.kept.dropUpTo(instance);
     sessions.restore(table.restore(checkpoint.requests()));
     requests = table.isUnused() ? null : table;

@@ -7,6 +7,7 @@ import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.machine.history.InstanceNotes;
 import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.NotInlined;
 import java.nio.ByteBuffer;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,9 +41,14 @@ record MachinePass(
     ExecutedVersions versions,
     CommandPipeline pipeline) {
 
-  /** Executes the commands that are due, and returns the output of each command. */
+  /**
+   * Executes the commands that are due, and returns the output of each command.
+   *
+   * @param owners returns the owner of the session of the command at an index
+   */
   @NotInlined
-  @Nullable Object[] execute(Commands commands) throws ExecutionFailedException {
+  @Nullable Object[] execute(Commands commands, IntToLongFunction owners)
+      throws ExecutionFailedException {
     List<Entry> entries = commands.headers();
     @Nullable Object[] outputs = new @Nullable Object[entries.size()];
     boolean[] isDue = new boolean[entries.size()];
@@ -53,7 +60,7 @@ record MachinePass(
     }
     for (int i = 0; i < isDue.length; i++) {
       if (isDue[i] && !machines.areStopped()) {
-        executeFrom(i, commands, isDue, outputs);
+        executeFrom(i, commands, owners, isDue, outputs);
       }
     }
     return outputs;
@@ -65,7 +72,11 @@ record MachinePass(
    */
   @NotInlined
   private void executeFrom(
-      int first, Commands commands, boolean[] isDue, @Nullable Object[] outputs)
+      int first,
+      Commands commands,
+      IntToLongFunction owners,
+      boolean[] isDue,
+      @Nullable Object[] outputs)
       throws ExecutionFailedException {
     List<Entry> entries = commands.headers();
     int id = entries.get(first).machine();
@@ -107,6 +118,10 @@ record MachinePass(
             ? null
             : pipeline.recentOutputs(machine, instance, now.toEpochMilli(), requested.size());
     if (isNew && count > 0) {
+      InstanceNotes notes = pipeline.notes();
+      if (notes != null) {
+        notes.executing(executions, position -> owners.applyAsLong(indexes[position]));
+      }
       call(machine, executions, indexes, outputs, entries, recent);
     }
     if (!requested.isEmpty()) {

@@ -30,6 +30,11 @@ public interface MachineSource {
   /** Notes that a machine has executed a command or loaded a checkpoint. */
   default void used(int machine) {}
 
+  /** Returns {@code GroupOptions.historyTime} in milliseconds. */
+  default long historyMillis() {
+    return 0;
+  }
+
   /** Returns the supplier of a machine, if it has one. */
   default Optional<MachineSupplier> supplierOf(int machine) {
     return Optional.empty();

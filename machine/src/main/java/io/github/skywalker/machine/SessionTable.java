@@ -101,6 +101,21 @@ final class SessionTable {
       this.due = skipped == null ? commands : commands.without(skipped);
     }
 
+    /** Returns the owner of the session of the command at an index. */
+    long ownerOf(int command) {
+      for (int low = 0, high = decisions.length - 1; low <= high; ) {
+        Decision middle = decisions[(low + high) >>> 1];
+        if (command < middle.span.first()) {
+          high = ((low + high) >>> 1) - 1;
+        } else if (command >= middle.span.end()) {
+          low = ((low + high) >>> 1) + 1;
+        } else {
+          return middle.session == null ? SessionOwners.NODE : middle.session.owner;
+        }
+      }
+      return SessionOwners.NODE;
+    }
+
     private Decision decide(Span span) {
       SessionStep step = span.step();
       if (step.sequence() == 0) {

@@ -3,6 +3,7 @@ package io.github.skywalker.machine;
 import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.HistorySource;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.feed.FeedState;
@@ -14,6 +15,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -127,6 +129,17 @@ public final class StateMachines {
   /** Returns the present machine with an id. */
   public StateMachine get(int id) {
     return requireNonNull(slotOf(id)).machine;
+  }
+
+  /** Returns the first source of a history; null if its machine will not execute an instance. */
+  @Nullable HistorySource historySourceFor(long instance) {
+    for (Slot slot : slots) {
+      Optional<HistorySource> source = slot.machine.historySource();
+      if (source.isPresent()) {
+        return instance > slot.executedUpTo ? source.get() : null;
+      }
+    }
+    return null;
   }
 
   /** Whether no machine may be called any more. */

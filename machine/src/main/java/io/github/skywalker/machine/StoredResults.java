@@ -1,5 +1,6 @@
 package io.github.skywalker.machine;
 
+import io.github.skywalker.machine.history.HistoryFiles;
 import io.github.skywalker.storage.disk.PageFile;
 import io.github.skywalker.storage.disk.RecentRecords;
 import java.util.Comparator;
@@ -53,9 +54,12 @@ public final class StoredResults {
   /** Holds the {@link RecentOutputs} of all groups; null if the node has no files. */
   final @Nullable RecentRecords recentOutputs;
 
+  /** Takes the notes of machines; null if the node has no files. */
+  final @Nullable HistoryFiles history;
+
   /** Creates an empty store that holds all request ids on the heap. */
   public StoredResults() {
-    this(null, null);
+    this(null, null, null);
   }
 
   /**
@@ -63,13 +67,21 @@ public final class StoredResults {
    *
    * @param requestIds takes the request ids beyond their bound on the heap; null for no bound
    * @param recentOutputs has the outputs from before a crash; null if the node has no files
+   * @param history null if the node has no files
    */
-  public StoredResults(@Nullable PageFile requestIds, @Nullable RecentRecords recentOutputs) {
-    this(requestIds, RequestPages.MAX_HEAP_BYTES, recentOutputs);
+  public StoredResults(
+      @Nullable PageFile requestIds,
+      @Nullable RecentRecords recentOutputs,
+      @Nullable HistoryFiles history) {
+    this(requestIds, RequestPages.MAX_HEAP_BYTES, recentOutputs, history);
   }
 
   StoredResults(
-      @Nullable PageFile requestIds, long maxBytesOfIds, @Nullable RecentRecords recentOutputs) {
+      @Nullable PageFile requestIds,
+      long maxBytesOfIds,
+      @Nullable RecentRecords recentOutputs,
+      @Nullable HistoryFiles history) {
+    this.history = history;
     this.recentOutputs = recentOutputs;
     this.requestPages = new RequestPages(requestIds, maxBytesOfIds);
   }

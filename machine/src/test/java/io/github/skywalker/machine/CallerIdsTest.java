@@ -173,7 +173,8 @@ final class CallerIdsTest {
   @Test
   @Tag("extended")
   void theCallersAreBoundedAndShareTheHeapOfTheNode(@TempDir Path directory) throws IOException {
-    StoredResults node = new StoredResults(new PageFile(new FileDisk(), directory, "ids", 0), null);
+    StoredResults node =
+        new StoredResults(new PageFile(new FileDisk(), directory, "ids", 0), null, null);
     table = new RequestTable(node, () -> true);
     for (int caller = 0; caller < CallerIds.MAX_CALLERS; caller++) {
       time++;

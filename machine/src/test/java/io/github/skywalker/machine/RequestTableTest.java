@@ -169,7 +169,7 @@ final class RequestTableTest {
   @Test
   void theIdsOfAllGroupsOfANodeHaveOneBoundOnTheHeap(@TempDir Path directory) throws IOException {
     StoredResults node =
-        new StoredResults(new PageFile(new FileDisk(), directory, "ids", 0), 1 << 20, null);
+        new StoredResults(new PageFile(new FileDisk(), directory, "ids", 0), 1 << 20, null, null);
     List<RequestTable> groups =
         Stream.generate(() -> new RequestTable(node, () -> true)).limit(50).toList();
     int requests = 2_000;

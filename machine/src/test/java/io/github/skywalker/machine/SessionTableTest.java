@@ -313,7 +313,8 @@ final class SessionTableTest {
       throws IOException {
     int maxBytes = 32 << 10;
     StoredResults node =
-        new StoredResults(new PageFile(new FileDisk(), directory, "pages", 0), maxBytes, null);
+        new StoredResults(
+            new PageFile(new FileDisk(), directory, "pages", 0), maxBytes, null, null);
     List<SessionTable> groups = Stream.generate(() -> new SessionTable(node)).limit(20).toList();
     List<Long> ids = List.of();
     for (SessionTable group : groups) {

@@ -18,6 +18,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.WriteBufferWaterMark;
 import java.io.IOException;
+import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,7 +130,9 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
   private static long ownerOf(Channel channel) {
     // The address is missing if the connection has just ended.
     return channel.remoteAddress() instanceof InetSocketAddress client
-        ? (long) client.getAddress().hashCode() << Integer.SIZE | client.getPort()
+        ? (long) client.getAddress().hashCode() << Integer.SIZE
+            | (client.getAddress() instanceof Inet6Address ? 1 << Short.SIZE : 0)
+            | client.getPort()
         : 1;
   }
 

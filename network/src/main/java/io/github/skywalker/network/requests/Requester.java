@@ -15,8 +15,8 @@ public interface Requester {
   }
 
   /**
-   * Identifies the connection of a client: its host in the high 32 bits, and its port in the
-   * others. 0 for a node.
+   * Identifies the connection of a client: its host in the high 32 bits, and its port in the lowest
+   * 16. Bit 16 marks the hash of an IPv6 host. 0 for a node.
    */
   default long owner() {
     return 0;

@@ -78,7 +78,7 @@ public record NodeResources(
           new StaticFounding(options, storage.log().groups().isEmpty()),
           new LogWriter(storage.log(), loops.ofLog(), world.clock(), written, batchBytes),
           isInMemory ? new MachineShare() : world.machineShare(options.dataDirectory()),
-          new StoredResults(storage.requestIds(), storage.recentOutputs()),
+          new StoredResults(storage.requestIds(), storage.recentOutputs(), storage.history()),
           new BlockCache(),
           new OpenMachines(options, labels));
     } catch (IOException | RuntimeException | Error failed) {

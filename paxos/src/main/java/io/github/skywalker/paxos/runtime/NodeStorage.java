@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.runtime;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.machine.history.HistoryFiles;
 import io.github.skywalker.storage.Journal;
 import io.github.skywalker.storage.JournalOptions;
 import io.github.skywalker.storage.LogStore;
@@ -54,6 +55,7 @@ public final class NodeStorage implements Closeable {
   private final SpillStore messages;
   private final @Nullable PageFile requestIds;
   private final @Nullable RecentRecords recentOutputs;
+  private final @Nullable HistoryFiles history;
   private final AtomicBoolean open = new AtomicBoolean(true);
 
   private NodeStorage(
@@ -63,7 +65,8 @@ public final class NodeStorage implements Closeable {
       LogStore store,
       @Nullable CheckpointCopies copies,
       RunLoop background,
-      Executor slowTasks) {
+      Executor slowTasks)
+      throws IOException {
     this.disk = world.disk();
     this.dataDirectory = options.dataDirectory();
     this.directory = directory;
@@ -88,6 +91,17 @@ public final class NodeStorage implements Closeable {
         onDisk
             ? new RecentRecords(
                 disk, dataDirectory, "recent-outputs", options.diskReserveBytes(), later)
+            : null;
+    this.history =
+        onDisk
+            ? new HistoryFiles(
+                disk,
+                dataDirectory.resolve("history"),
+                options.maxHistoryBytes(),
+                options.diskReserveBytes(),
+                clock,
+                background,
+                slowTasks)
             : null;
   }
 
@@ -220,6 +234,11 @@ public final class NodeStorage implements Closeable {
     return recentOutputs;
   }
 
+  /** Returns the history of all groups; null as for {@link #requestIds}. */
+  public @Nullable HistoryFiles history() {
+    return history;
+  }
+
   /** Returns the stored facts about the node and its peers. */
   public NodeDirectory directory() {
     return directory;
@@ -240,6 +259,9 @@ public final class NodeStorage implements Closeable {
         }
         if (recentOutputs != null) {
           recentOutputs.close();
+        }
+        if (history != null) {
+          history.close();
         }
         store.close();
       } finally {

@@ -100,6 +100,11 @@ public final class ReplicaMachines implements MachineSource {
         .filter(_ -> options.id() != Catalog.GROUP && !NoMachine.isIn(options));
   }
 
+  @Override
+  public long historyMillis() {
+    return options.historyTime().toMillis();
+  }
+
   MachineLife life() {
     return life;
   }

@@ -4,6 +4,7 @@ import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.machine.Applier;
+import io.github.skywalker.machine.history.HistoryFiles;
 import io.github.skywalker.machine.space.CompactionBudget;
 import io.github.skywalker.machine.space.MachineShare;
 import io.github.skywalker.paxos.group.Group;
@@ -250,6 +251,13 @@ public final class VolumeKeeper {
   private void measure() {
     try {
       LogStore.Space space = store.measure();
+      HistoryFiles history = resources.storage().history();
+      // The history gives way before the plan deletes or refuses anything.
+      while (history != null
+          && (space.isNearlyFull() || transfers.lacksRoom(clock.nanos()))
+          && history.release()) {
+        space = store.measure();
+      }
       Measurement disk =
           new Measurement(
               space.isNearlyFull() ? capacityBytes() : 0,

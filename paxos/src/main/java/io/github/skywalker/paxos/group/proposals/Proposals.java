@@ -9,6 +9,7 @@ import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.api.Validity;
 import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.EntryChecks;
@@ -354,6 +355,18 @@ public final class Proposals {
   public CompletableFuture<ProposeResult> libraryPropose(byte[] value) {
     CompletableFuture<ProposeResult> result = new CompletableFuture<>();
     propose(value, ProposeOptions.DEFAULT, ofLibrary(result::complete));
+    return result;
+  }
+
+  /** See {@link io.github.skywalker.api.LocalReplica#proposeAsOperator}. */
+  public CompletableFuture<ProposeResult> proposeAsOperator(int machine, byte[] command) {
+    CompletableFuture<ProposeResult> result = callbacks.newFuture();
+    ProposeOptions how = ProposeOptions.DEFAULT.withMachine(machine);
+    long now = clock.nanos();
+    if (accept(command.length, how, result::complete, now)) {
+      EntryChecks valid = EntryChecks.of(Validity.VALID, false);
+      enqueue(machine, command.clone(), valid, command.length, how, result::complete, now);
+    }
     return result;
   }
 

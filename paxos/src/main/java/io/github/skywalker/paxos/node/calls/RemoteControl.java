@@ -12,6 +12,7 @@ import io.github.skywalker.api.Dispute;
 import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.HistoryPage;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MachineVersion;
@@ -24,6 +25,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StopCheck;
+import io.github.skywalker.machine.history.HistoryFiles;
 import io.github.skywalker.paxos.controllers.health.NodeReporter;
 import io.github.skywalker.paxos.controllers.health.ReplicaCheck;
 import io.github.skywalker.paxos.controllers.health.ReportCodec;
@@ -93,6 +95,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
   private final @Nullable ManagedNode managed;
   private final TimeReset timeReset;
   private final LogPieces logs;
+  private final @Nullable HistoryFiles history;
   private final NodeReporter reporter;
   private final ReplicaCheck replicas;
   private final MasterBalancer balancer;
@@ -122,6 +125,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
     this.managed = managed;
     this.timeReset = new TimeReset(self, peers.clocks, resources.clock(), resources.labels());
     this.logs = new LogPieces(loops, options.maxFrameBytes() / 2);
+    this.history = resources.storage().history();
     this.replicas = groups.monitors.replicas;
     this.balancer = groups.balancer;
     this.clock = new CallClock(resources.world(), resources.loops().threadPrefix() + "control");
@@ -245,6 +249,15 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
     return kept == null
         ? failed("the node keeps its data in memory only")
         : loops.readForBackup(() -> kept.sending().readForBackup(instance, file, offset, length));
+  }
+
+  @Override
+  public CompletableFuture<HistoryPage> readHistory(
+      int group, byte[] key, HistoryPage.Position from, long sinceMillis) {
+    HistoryFiles files = history;
+    return files == null || groups.isClosed()
+        ? failed("the node is closed, or keeps its data in memory only")
+        : loops.callSlowTask(() -> files.read(group, key, from, sinceMillis));
   }
 
   @Override

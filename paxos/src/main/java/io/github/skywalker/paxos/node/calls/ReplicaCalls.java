@@ -6,6 +6,7 @@ import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.group.Group;
@@ -59,6 +60,11 @@ public record ReplicaCalls(
         ? CompletableFuture.failedFuture(
             new NodeException(Status.INVALID_NODE, groups.notOpen(group)))
         : found.reads().begin(consistency, timeout, function);
+  }
+
+  @Override
+  public CompletableFuture<ProposeResult> proposeAsOperator(int machine, byte[] command) {
+    return groups.find(group).proposals().proposeAsOperator(machine, command);
   }
 
   @Override
