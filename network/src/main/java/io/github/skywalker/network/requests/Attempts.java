@@ -31,6 +31,12 @@ final class Attempts<T> {
   /** The probes that a node may leave unanswered after it has confirmed the attempt. */
   private static final int PROBES_OF_A_WORKING_NODE = 3;
 
+  /** For how long the queries to a group avoid a replica that lags. */
+  private static final long DETOUR_NANOS = 10_000_000_000L;
+
+  /** The node that gets the queries to a group for a time, because another one lags. Rule E14. */
+  private record Detour<T>(T lagging, T reader, long until) {}
+
   /** The state that all attempts of a router share. */
   static final class Shared<T> {
     final Destinations<T> destinations;
@@ -42,12 +48,18 @@ final class Attempts<T> {
     /** Like {@link #preferred}, for the queries that go to the nearest replica. Rule N8. */
     final Map<GroupKey, T> nearest = new HashMap<>();
 
+    private final Map<GroupKey, Detour<T>> detours = new HashMap<>();
+
     /** The moving average of the waits for replies. */
     long waitNanos;
 
     Shared(Destinations<T> destinations, long seed) {
       this.destinations = destinations;
       this.random = new SplittableRandom(seed);
+    }
+
+    void forgetDetours(long now) {
+      detours.values().removeIf(detour -> now - detour.until >= 0);
     }
   }
 
@@ -118,6 +130,45 @@ final class Attempts<T> {
       waitingSince = failures == 0 ? now : waitingSince;
     }
     return node != null;
+  }
+
+  /** Like {@link #begin}, but avoids a replica that lags. */
+  boolean beginQuery(long now) {
+    Detour<T> detour = detour(now);
+    if (detour == null || node != null || failed != null) {
+      return begin(now);
+    }
+    node = shared.destinations.pick(group, detour.reader, detour.lagging);
+    id = Runs.firstId(shared.random.nextLong());
+    progressed(now);
+    return node != null;
+  }
+
+  private @Nullable Detour<T> detour(long now) {
+    Detour<T> detour = shared.detours.isEmpty() ? null : shared.detours.get(group);
+    return detour == null || now - detour.until >= 0 ? null : detour;
+  }
+
+  /**
+   * Ends the attempt of a query if the answer to a probe names another replica, because its own one
+   * lags. Returns whether the attempt has ended. A group has one detour at a time, so replicas that
+   * all lag do not pass their queries around.
+   */
+  boolean endIfLagging(GroupReply answer, long now) {
+    T other = isPresent(answer) && failures == 0 ? find(Replies.better(answer)) : null;
+    if (other == null || node == null) {
+      return false;
+    }
+    Detour<T> detour = detour(now);
+    if (detour == null) {
+      shared.detours.put(group, new Detour<>(node, other, now + DETOUR_NANOS));
+    } else if (!isAt(detour.lagging)) {
+      return false;
+    }
+    node = null;
+    failures++;
+    wasSlow = true;
+    return true;
   }
 
   /** Ends the attempt without a failure, so that the next one chooses its node again. */
@@ -213,6 +264,8 @@ final class Attempts<T> {
     failed = node;
     node = null;
     preferred.remove(group, failed);
+    shared.detours.computeIfPresent(
+        group, (_, detour) -> detour.reader.equals(failed) ? null : detour);
     lastTrouble = why;
     pausedUntil = now + Math.min(MAX_PAUSE_NANOS, PAUSE_STEP_NANOS * failures);
     failures++;

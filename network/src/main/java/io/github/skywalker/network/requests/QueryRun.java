@@ -115,7 +115,7 @@ final class QueryRun<T> {
     }
     isSent &=
         !(isSingle() && attempts.endIfSilent(id, requireNonNull(queries[0]).timeoutNanos, now));
-    if (!isSent && attempts.begin(now)) {
+    if (!isSent && attempts.beginQuery(now)) {
       isSent = true;
       List<ByteString> questions = new ArrayList<>(queries.length);
       for (Query each : queries) {
@@ -159,7 +159,7 @@ final class QueryRun<T> {
   /** Takes a reply without an answer to a single query. */
   void notAnswered(GroupReply reply, long now) {
     if (Attempts.answersProbe(reply.getSequence())) {
-      if (attempts.endUnlessWorking(reply, now)) {
+      if (attempts.endIfLagging(reply, now) || attempts.endUnlessWorking(reply, now)) {
         isSent = false;
         tick(now);
       }

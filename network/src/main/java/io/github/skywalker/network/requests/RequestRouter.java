@@ -383,6 +383,7 @@ public final class RequestRouter<T> {
       Arrays.stream(intakes).forEach(Intake::forgetIdle);
       shared.preferred.keySet().retainAll(sessions.keySet());
       shared.nearest.clear();
+      shared.forgetDetours(now);
     }
   }
 

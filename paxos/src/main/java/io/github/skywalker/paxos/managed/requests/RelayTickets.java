@@ -9,6 +9,7 @@ import io.github.skywalker.network.requests.Runs;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupReply.Kind;
 import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.Member;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -97,6 +98,9 @@ final class RelayTickets {
     long heardAt;
     boolean isComputing;
 
+    /** The replica that the node has named for a query, because its own one lags. */
+    @Nullable Member other;
+
     /** The ticket of the last probe, if the node has denied that it works; otherwise 0. */
     long deniedAt;
   }
@@ -181,6 +185,8 @@ final class RelayTickets {
     } else {
       attempt.heardAt = now;
       attempt.isComputing = reply.getIsComputing();
+      attempt.other =
+          reply.getKind() == Kind.WORKING && reply.hasBetter() ? reply.getBetter() : null;
       attempt.deniedAt = 0;
     }
     ticket.unanswered -= Runs.count(reply);
@@ -200,7 +206,9 @@ final class RelayTickets {
         .filter(Ticket::isForGroup)
         .findFirst()
         .map(oldest -> oldest.id < attempt.deniedAt ? Kind.NOT_WORKING : Kind.WORKING)
-        .map(kind -> Replies.to(probe, kind).setIsComputing(attempt.isComputing).build())
+        .map(kind -> Replies.to(probe, kind).setIsComputing(attempt.isComputing))
+        .map(reply -> attempt.other == null ? reply : reply.setBetter(attempt.other))
+        .map(GroupReply.Builder::build)
         .orElse(null);
   }
 

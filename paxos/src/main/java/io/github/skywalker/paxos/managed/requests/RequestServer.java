@@ -238,7 +238,17 @@ public final class RequestServer {
     Group group = row == null ? null : view.local(row.getId());
     boolean works =
         group != null && attempts.contains(probe.getAttempt()) && view.reachesMajority(group);
-    return Replies.to(probe, works ? GroupReply.Kind.WORKING : GroupReply.Kind.NOT_WORKING).build();
+    GroupReply.Builder reply =
+        Replies.to(probe, works ? GroupReply.Kind.WORKING : GroupReply.Kind.NOT_WORKING);
+    // The query that blocks the machines would be as slow on another replica.
+    if (works
+        && row != null
+        && group != null
+        && group.readOnly().appliedUpTo() < group.view().chosenUpTo()
+        && group.reads().blockedNanos() == 0) {
+      targets.nameOtherServer(reply, row);
+    }
+    return reply.build();
   }
 
   private GroupReply runningNodes(GroupRequest request) {

@@ -154,6 +154,10 @@ final class RequestTargets {
     return reply.build();
   }
 
+  void nameOtherServer(GroupReply.Builder reply, CatalogGroup row) {
+    name(reply, view.otherServer(row, 0, turn.getAndIncrement()));
+  }
+
   void name(GroupReply.Builder reply, int better) {
     CatalogNode node = view.catalog().node(better);
     if (node != null) {
