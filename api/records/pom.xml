@@ -26,6 +26,11 @@
       <artifactId>skywalker-typed</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-paxos</artifactId>
       <scope>test</scope>

@@ -43,6 +43,11 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-testkit</artifactId>
       <scope>test</scope>

@@ -30,6 +30,14 @@
       <artifactId>skywalker-metrics</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-records</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-tables</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>

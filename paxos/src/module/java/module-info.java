@@ -28,4 +28,6 @@ module io.github.skywalker.paxos {
       io.github.skywalker.testkit;
   exports io.github.skywalker.paxos.simulation to
       io.github.skywalker.testkit;
+
+  uses io.github.skywalker.api.NodeExtension;
 }

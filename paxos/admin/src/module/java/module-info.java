@@ -6,7 +6,9 @@ module io.github.skywalker.paxos.admin {
   requires transitive micrometer.core;
   requires transitive micrometer.registry.prometheus;
   requires com.google.gson;
+  requires io.github.skywalker.api.records;
   requires io.github.skywalker.coordination;
+  requires io.github.skywalker.machine.tables;
   requires io.netty.buffer;
   requires io.netty.codec;
   requires io.netty.codec.http;
@@ -17,4 +19,9 @@ module io.github.skywalker.paxos.admin {
   requires static org.jspecify;
 
   exports io.github.skywalker.paxos.admin;
+  exports io.github.skywalker.paxos.admin.data to
+      io.github.skywalker.paxos.tool;
+
+  provides io.github.skywalker.api.NodeExtension with
+      io.github.skywalker.paxos.admin.data.StateExtension;
 }

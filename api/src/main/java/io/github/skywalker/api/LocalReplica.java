@@ -1,10 +1,12 @@
 package io.github.skywalker.api;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +74,13 @@ public interface LocalReplica {
    */
   <T extends @Nullable Object> CompletableFuture<T> read(
       ReadConsistency consistency, Duration timeout, Callable<T> function);
+
+  /**
+   * Like {@link #read(ReadConsistency, Callable)}, for a tool that has no reference to the
+   * machines. The function gets them in the order of the group's options.
+   */
+  <T> CompletableFuture<T> inspect(
+      ReadConsistency consistency, Function<List<InspectedMachine>, T> function);
 
   /**
    * Waits until the state machines of this replica are recent enough for a read. With {@link

@@ -120,4 +120,11 @@ public interface NodeControl {
    * @throws IllegalArgumentException if the operation is unknown, or an argument is invalid
    */
   CompletableFuture<List<Map<String, Object>>> run(String operation, List<String> arguments);
+
+  /**
+   * Passes a request to the {@link NodeExtension} of the node with a name.
+   *
+   * @return its answer. The future also fails if the node lacks the extension.
+   */
+  CompletableFuture<byte[]> callExtension(String name, byte[] request);
 }

@@ -113,7 +113,7 @@ final class ChangedFields {
     return new WithDefault(shape, value, " = " + URLEncoder.encode(text, UTF_8));
   }
 
-  private static Object parse(Shape shape, String text) {
+  static Object parse(Shape shape, String text) {
     return switch (shape.kind()) {
       case "String" -> text;
       case "boolean" -> truthOf(text);
@@ -147,7 +147,7 @@ final class ChangedFields {
     return text.equals("true");
   }
 
-  private record WithDefault(Shape plain, Object empty, String words) implements Shape {
+  record WithDefault(Shape plain, Object empty, String words) implements Shape {
     @Override
     public void write(Object value, CborWriter out) {
       plain.write(value, out);

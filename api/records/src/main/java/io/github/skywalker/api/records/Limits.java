@@ -34,12 +34,25 @@ final class Limits {
     }
   }
 
-  /** Begins an array or a record with so many parts. */
-  void enter(int inner) {
+  /** Counts the empty fields of a record of a {@link DataType}. */
+  void countEmpty(int empty) {
+    fields += empty;
+    if (fields > RecordCodec.MAX_FIELDS) {
+      throw new Mismatch("the value has more than " + RecordCodec.MAX_FIELDS + " empty fields");
+    }
+  }
+
+  /** Counts further parts of an array or a record. */
+  void count(int inner) {
     parts += inner;
     if (parts > RecordCodec.MAX_PARTS) {
       throw new Mismatch("the value has more than " + RecordCodec.MAX_PARTS + " parts; divide it");
     }
+  }
+
+  /** Begins an array or a record with so many parts. */
+  void enter(int inner) {
+    count(inner);
     if (++depth > RecordCodec.MAX_DEPTH) {
       throw new Mismatch("the value has more than " + RecordCodec.MAX_DEPTH + " levels");
     }

@@ -234,6 +234,14 @@ final class Scalars {
     return BY_CLASS.get(MethodType.methodType(type).wrap().returnType());
   }
 
+  /** Returns the shape with a {@link Shape#kind}; null if there is none. */
+  static @Nullable Shape ofKind(String kind) {
+    return BY_CLASS.values().stream()
+        .filter(each -> each.kind().equals(kind))
+        .findAny()
+        .orElse(null);
+  }
+
   private static void writeDecimal(CborWriter out, BigDecimal value) {
     out.beginArray(2);
     out.integer(value.scale());

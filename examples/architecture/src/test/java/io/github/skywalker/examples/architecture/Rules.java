@@ -61,10 +61,12 @@ final class Rules {
           entry("api", "org.bouncycastle"),
           entry("api.metrics", "api io.micrometer io.prometheus"),
           entry("api.typed", "api" + PROTOBUF),
-          entry("api.records", "api api.typed"),
+          entry("api.records", "api api.typed com.google.gson"),
           entry(
               "paxos.admin",
-              "api api.metrics coordination paxos com.google.gson io.micrometer" + NETTY),
+              "api api.metrics api.records api.typed coordination machine.tables paxos"
+                  + " com.google.gson io.micrometer"
+                  + NETTY),
           entry(
               "paxos.tool",
               "api storage storage.disk paxos paxos.admin picocli com.google.gson ch.qos.logback"

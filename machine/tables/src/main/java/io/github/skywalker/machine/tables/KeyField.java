@@ -105,6 +105,16 @@ record KeyField(String path, Class<?> type, Coding coding, List<KeyField> parts)
     return new KeyField(path, type, coding, List.of());
   }
 
+  /** Returns the coding of a kind in a description. A constant is the text of its name. */
+  static Coding codingOf(String kind) {
+    String name = kind.equals("enum") ? "String" : kind;
+    return SIMPLE.entrySet().stream()
+        .filter(each -> Primitives.unwrap(each.getKey()).getSimpleName().equals(name))
+        .findAny()
+        .orElseThrow(() -> new IllegalArgumentException("No key has the type " + kind))
+        .getValue();
+  }
+
   void write(@Nullable Object value, KeyWriter out) {
     if (value == null) {
       throw new RefusedException("The key " + path + " must not be null");

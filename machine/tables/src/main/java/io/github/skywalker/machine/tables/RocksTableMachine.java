@@ -142,7 +142,7 @@ public final class RocksTableMachine extends RocksMachine<Command<?>, Query<?>, 
     return Optional.of(
         new TableTypes(machine.storedRows) {
           @Override
-          Checked read(Function<Store, Checked> reader) {
+          <T> T read(Function<Store, T> reader) {
             return readStore(reader);
           }
         });

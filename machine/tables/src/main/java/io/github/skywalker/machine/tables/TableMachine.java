@@ -208,7 +208,7 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
     return Optional.of(
         new TableTypes(storedRows) {
           @Override
-          Checked read(Function<Store, Checked> reader) {
+          <T> T read(Function<Store, T> reader) {
             return reader.apply(memory);
           }
         });

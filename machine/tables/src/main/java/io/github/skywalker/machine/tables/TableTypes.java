@@ -3,17 +3,37 @@ package io.github.skywalker.machine.tables;
 import io.github.skywalker.api.MachineTypes;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /** The types of a {@link TableMachine}, with the store that has its rows. */
-abstract class TableTypes implements MachineTypes {
+abstract class TableTypes implements MachineTypes, StoredEntries {
+  private static final int PAGE_ENTRIES = 128;
+
   private final StoredRows rows;
 
   TableTypes(StoredRows rows) {
     this.rows = rows;
   }
 
-  abstract Checked read(Function<Store, Checked> reader);
+  abstract <T> T read(Function<Store, T> reader);
+
+  @Override
+  public void scan(byte[] from, byte[] to, BiPredicate<byte[], byte[]> reader) {
+    var _ =
+        read(store -> {
+          for (byte[] next = from; Layout.isBefore(next, to); ) {
+            Store.Page page = store.page(next, to, false, PAGE_ENTRIES);
+            for (Entry entry : page.entries()) {
+              if (!reader.test(entry.key(), entry.value())) {
+                return false;
+              }
+            }
+            next = page.isLast() ? to : Layout.after(page.entries().getLast().key());
+          }
+          return true;
+        });
+  }
 
   @Override
   public String describe(int version) {

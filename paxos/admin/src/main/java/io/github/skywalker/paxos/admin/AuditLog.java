@@ -67,6 +67,10 @@ final class AuditLog {
               && !given.get("after").contains("oldest");
       case "/import/step" -> isRunning(new Series(caller, "import"));
       case "/holders" -> isRunning(new Series(caller, "holders"));
+      case "/data/top" -> isRunning(new Series(caller, "top of " + given.get("name")));
+      case "/data/tables" ->
+          isRunning(new Series(caller, "tables of " + given.get("name")))
+              && given.containsKey("after");
       default -> false;
     };
   }

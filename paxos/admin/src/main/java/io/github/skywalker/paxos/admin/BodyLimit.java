@@ -5,7 +5,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpRequest;
 
-/** Raises the limit of the body for the steps of an import. Thread: the one of the server. */
+/** Raises the limit of the body for imports and data. Thread: the one of the server. */
 final class BodyLimit extends ChannelInboundHandlerAdapter {
   private static final int MAX_STEP_BYTES = 2 << 20;
 

@@ -130,9 +130,10 @@ final class Routes {
     }
   }
 
-  /** Whether a request may bring the files of a state. Only a caller with the token may. */
+  /** Whether a request may bring files or long keys. Only a caller with the token may. */
   boolean mayBeLarge(HttpRequest request) {
-    return request.uri().equals(IMPORT) && tokens.check(request.headers()) == Given.FULL;
+    return (request.uri().equals(IMPORT) || request.uri().startsWith(DataRoutes.PREFIX))
+        && tokens.check(request.headers()) == Given.FULL;
   }
 
   /**
@@ -189,7 +190,8 @@ final class Routes {
   /** Returns a refusal, in JSON at the addresses whose answers are JSON. */
   private static Response refusal(String uri, HttpResponseStatus status, String reason) {
     boolean isJson =
-        Stream.of(OPERATIONS, BACKUP, IMPORT, EVENTS, LEADERS, HOLDERS).anyMatch(uri::startsWith);
+        Stream.of(OPERATIONS, BACKUP, IMPORT, EVENTS, LEADERS, HOLDERS, DataRoutes.PREFIX)
+            .anyMatch(uri::startsWith);
     return isJson ? Response.error(status, reason) : Response.text(status, reason);
   }
 
@@ -214,6 +216,7 @@ final class Routes {
         operation == null
             ? path.startsWith("/actions/")
                 || path.startsWith(BACKUP)
+                || path.startsWith(DataRoutes.PREFIX)
                 || path.equals(IMPORT)
                 || path.equals(EVENTS)
                 || path.equals(HOLDERS)
@@ -242,6 +245,9 @@ final class Routes {
       return given == Given.READ_ONLY
           ? refuse(request, FORBIDDEN, "This token can only read. Use the token for actions.")
           : refuse(request, UNAUTHORIZED, "The token is missing or wrong.");
+    }
+    if (path.startsWith(DataRoutes.PREFIX)) {
+      return new DataRoutes(node, audit).answer(request, caller);
     }
     if (isAction) {
       audit.action(caller, query);

@@ -57,6 +57,7 @@ public final class LocalControl implements NodeControl, BackupCheckpoints {
   final ImportSteps imports;
   private final GroupRegistry groups;
   private final @Nullable ManagedNode managed;
+  private final Extensions extensions = new Extensions();
 
   public LocalControl(
       Node node,
@@ -90,6 +91,11 @@ public final class LocalControl implements NodeControl, BackupCheckpoints {
     return new Request(Operations.named(operation), arguments, self.nodeId())
         .runOn(node)
         .thenApply(rows -> rows.stream().map(Row::fields).toList());
+  }
+
+  @Override
+  public CompletableFuture<byte[]> callExtension(String name, byte[] request) {
+    return extensions.call(node, name, request);
   }
 
   boolean isManaged(int group) {

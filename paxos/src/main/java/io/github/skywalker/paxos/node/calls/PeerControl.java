@@ -13,6 +13,7 @@ import io.github.skywalker.proto.ControlRequest;
 import io.github.skywalker.proto.RunOperation;
 import io.github.skywalker.proto.TakeCheckpoint;
 import io.github.skywalker.proto.TransferMaster;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -28,6 +29,9 @@ record PeerControl(ControlChannel channel, int node) implements NodeControl {
   /** The time limit for a change. The checkpoints of large machines take long. */
   private static final long CHANGE_SECONDS = 900;
 
+  /** An extension may itself wait for a read. */
+  private static final long EXTENSION_SECONDS = 15;
+
   @Override
   public CompletableFuture<List<Map<String, Object>>> run(String name, List<String> arguments) {
     Request request = new Request(Operations.named(name), arguments, node);
@@ -40,6 +44,17 @@ record PeerControl(ControlChannel channel, int node) implements NodeControl {
         request.operation().isReadOnly() ? 2 * ControlChannel.ANSWER_SECONDS : CHANGE_SECONDS;
     return require(ControlRequest.newBuilder().setRun(run), seconds)
         .thenApply(answer -> answer.getRowsList().stream().map(ControlCodec::read).toList());
+  }
+
+  @Override
+  public CompletableFuture<byte[]> callExtension(String name, byte[] request) {
+    RunOperation.Builder run =
+        RunOperation.newBuilder()
+            .setName(Extensions.PREFIX + name)
+            .addArguments(Base64.getEncoder().encodeToString(request));
+    return require(ControlRequest.newBuilder().setRun(run), EXTENSION_SECONDS)
+        .thenApply(answer -> new Row(ControlCodec.read(answer.getRows(0))).text(Extensions.ANSWER))
+        .thenApply(Base64.getDecoder()::decode);
   }
 
   @Override

@@ -53,6 +53,7 @@ import io.github.skywalker.proto.RunOperation;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -543,11 +544,13 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
 
   private CompletableFuture<ControlAnswer.Builder> run(
       RunOperation request, ControlAnswer.Builder answer) {
-    if (Operations.find(request.getName()).isEmpty()) {
+    boolean isExtension = request.getName().startsWith(Extensions.PREFIX);
+    if (!isExtension && Operations.find(request.getName()).isEmpty()) {
       return completedFuture(earlierVersion());
     }
-    return local
-        .run(request.getName(), request.getArgumentsList())
+    return (isExtension
+            ? callExtension(request)
+            : local.run(request.getName(), request.getArgumentsList()))
         .thenApply(rows -> {
           rows.forEach(row -> answer.addRows(ControlCodec.write(row)));
           return answer.build().getSerializedSize() <= options.maxFrameBytes() / 2
@@ -558,9 +561,18 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
                       + " is too large for a message. Use the admin port of that node");
         })
         .exceptionally(failure ->
-            Operations.named(request.getName()).mayNotApply()
+            isExtension || Operations.named(request.getName()).mayNotApply()
                 ? ControlCodec.write(ControlResult.ofFailure(failure))
                 : refusal(Request.reason(failure)));
+  }
+
+  private CompletableFuture<List<Map<String, Object>>> callExtension(RunOperation request) {
+    return local
+        .callExtension(
+            request.getName().substring(Extensions.PREFIX.length()),
+            Base64.getDecoder().decode(request.getArguments(0)))
+        .thenApply(Base64.getEncoder()::encodeToString)
+        .thenApply(answer -> List.of(Map.of(Extensions.ANSWER, answer)));
   }
 
   private ControlAnswer.Builder earlierVersion() {

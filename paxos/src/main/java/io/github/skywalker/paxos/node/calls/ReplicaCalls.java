@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.node.calls;
 
 import io.github.skywalker.api.Cluster;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.InspectedMachine;
 import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Membership;
@@ -9,16 +10,19 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.machine.CommandPipeline;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.ManagedNode;
 import io.github.skywalker.paxos.node.GroupRegistry;
 import io.github.skywalker.paxos.node.NodePeers;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +55,22 @@ public record ReplicaCalls(
           "The timeout of a read must be positive, and at most one day; got " + timeout);
     }
     return begin(consistency, timeout, Objects.requireNonNull(function, "function"));
+  }
+
+  @Override
+  public <T> CompletableFuture<T> inspect(
+      ReadConsistency consistency, Function<List<InspectedMachine>, T> function) {
+    Group found = groups.getUnlessClosed(group);
+    return found == null
+        ? LocalControl.failed(groups.notOpen(group))
+        : found.reads().begin(consistency, null, () -> function.apply(machinesOf(found)));
+  }
+
+  private static List<InspectedMachine> machinesOf(Group group) {
+    CommandPipeline pipeline = group.applier().pipeline();
+    return pipeline.machines().inOrderOfOptions().stream()
+        .map(machine -> new InspectedMachine(machine, pipeline.versionOf(machine.machineId())))
+        .toList();
   }
 
   private <T extends @Nullable Object> CompletableFuture<T> begin(

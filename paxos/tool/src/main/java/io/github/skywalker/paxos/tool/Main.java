@@ -81,6 +81,8 @@ public final class Main {
     }
     DataLayout plain = new DataLayout() {};
     program
+        .addSubcommand(new TablesCommand())
+        .addSubcommand(new RowsCommand())
         .addSubcommand(new WatchCommand())
         .addSubcommand(new LeadersCommand())
         .addSubcommand(new ImportCommand())

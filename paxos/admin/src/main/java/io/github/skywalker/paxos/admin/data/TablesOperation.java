@@ -1,0 +1,85 @@
+package io.github.skywalker.paxos.admin.data;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Counts the rows of a group or of shards for about a second. An answer with {@code next} is a
+ * part: the caller passes that value as {@code after}, and {@linkplain #add adds} the answers.
+ */
+public final class TablesOperation implements DataOperation {
+  private static final long ANSWER_NANOS = 1_000_000_000;
+
+  TablesOperation() {}
+
+  @Override
+  public String name() {
+    return "tables";
+  }
+
+  @Override
+  public List<String> parameters() {
+    return List.of("name", "after");
+  }
+
+  @Override
+  public CompletableFuture<JsonObject> run(Node node, Arguments given) {
+    return CompletableFuture.completedFuture(
+        read(States.through(node), Target.of(node, given.text("name")), given));
+  }
+
+  /**
+   * Returns {@code tables}, the number of {@code groups}, those that are {@code done}, and more.
+   */
+  public static JsonObject read(States states, Target target, Arguments given) {
+    List<Target.Group> groups = target.groups();
+    long deadline = System.nanoTime() + ANSWER_NANOS;
+    JsonArray tables = new JsonArray();
+    List<String> missing = new ArrayList<>();
+    Cursor cursor = Cursor.parse(given.optional("after"), groups);
+    do {
+      JsonObject request = Json.of("read", "count");
+      request.addProperty("from", cursor.key());
+      try {
+        JsonObject part = states.read(groups.get(cursor.index()), request);
+        add(tables, part);
+        cursor = cursor.after(Json.text(part, "next"));
+      } catch (NodeException unavailable) {
+        missing.add(unavailable.getMessage());
+        cursor = cursor.after("");
+      }
+    } while (cursor.index() < groups.size() && System.nanoTime() - deadline < 0);
+    JsonObject answer = new JsonObject();
+    answer.addProperty("groups", groups.size());
+    answer.addProperty("done", cursor.index());
+    answer.add("tables", tables);
+    answer.add("missing", Json.array(missing));
+    if (cursor.index() < groups.size()) {
+      answer.addProperty("next", cursor.toText(groups));
+    }
+    return answer;
+  }
+
+  /** Adds the tables of an answer to a sum. */
+  public static void add(JsonArray sum, JsonObject answer) {
+    for (JsonObject table : Json.objects(answer, "tables")) {
+      sum.asList().stream()
+          .map(JsonObject.class::cast)
+          .filter(known -> known.get("name").equals(table.get("name")))
+          .findFirst()
+          .ifPresentOrElse(
+              known -> {
+                for (String field : List.of("rows", "bytes")) {
+                  known.addProperty(
+                      field, known.get(field).getAsLong() + table.get(field).getAsLong());
+                }
+              },
+              () -> sum.add(table));
+    }
+  }
+}

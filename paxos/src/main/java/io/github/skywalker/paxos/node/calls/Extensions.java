@@ -1,0 +1,37 @@
+package io.github.skywalker.paxos.node.calls;
+
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeExtension;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
+
+/** The {@link NodeExtension}s of one node. Thread: any. */
+final class Extensions {
+  /**
+   * A call travels like an operation whose name has this prefix. Its one argument, and the field
+   * {@link #ANSWER} of its one row, are in Base64.
+   */
+  static final String PREFIX = "extension:";
+
+  static final String ANSWER = "answer";
+
+  private final List<NodeExtension> all =
+      ServiceLoader.load(NodeExtension.class, NodeExtension.class.getClassLoader()).stream()
+          .map(ServiceLoader.Provider::get)
+          .toList();
+
+  CompletableFuture<byte[]> call(Node node, String name, byte[] request) {
+    return all.stream()
+        .filter(each -> each.name().equals(name))
+        .findFirst()
+        .map(found ->
+            CompletableFuture.completedFuture(request)
+                .thenCompose(bytes -> found.answer(node, bytes)))
+        .orElseGet(() ->
+            LocalControl.failed(
+                "the node lacks the extension \""
+                    + name
+                    + "\". Add skywalker-admin to its program"));
+  }
+}

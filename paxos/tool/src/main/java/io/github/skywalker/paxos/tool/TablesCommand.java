@@ -1,0 +1,75 @@
+package io.github.skywalker.paxos.tool;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.github.skywalker.paxos.admin.data.Json;
+import io.github.skywalker.paxos.admin.data.TablesOperation;
+import io.github.skywalker.paxos.operations.TextTable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code tables}. */
+@Command(
+    name = "tables",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Lists the tables, indexes and timers of a group or of shards, with their types, rows and"
+          + " bytes. Needs the token.",
+      "It reads all rows in short steps, while commands continue."
+    })
+final class TablesCommand extends DataCommand {
+  @Parameters(paramLabel = "NAME", description = "a group, or the name of shards")
+  private String name = "";
+
+  @Override
+  int run() throws IOException {
+    JsonArray tables = new JsonArray();
+    List<String> missing = new ArrayList<>();
+    Map<String, String> request = new HashMap<>(Map.of("name", name));
+    JsonObject part;
+    do {
+      part = ask("tables", request);
+      TablesOperation.add(tables, part);
+      missing.addAll(Json.texts(part, "missing"));
+      request.put("after", Json.text(part, "next"));
+      if (part.has("next")) {
+        long rows =
+            tables.asList().stream()
+                .mapToLong(t -> t.getAsJsonObject().get("rows").getAsLong())
+                .sum();
+        note(
+            String.format(
+                "Counted %s rows; %s of %s groups are done.",
+                rows, part.get("done"), part.get("groups")));
+      }
+    } while (part.has("next"));
+    JsonObject all = new JsonObject();
+    all.addProperty("ok", missing.isEmpty());
+    all.add("groups", part.get("groups"));
+    all.add("tables", tables);
+    all.add("missing", Json.array(missing));
+    print(all, text(all));
+    missing.forEach(this::note);
+    return missing.isEmpty() ? 0 : 1;
+  }
+
+  private static String text(JsonObject all) {
+    TextTable text = new TextTable("name", "kind", "rows", "bytes", "types");
+    for (JsonObject table : Json.objects(all, "tables")) {
+      text.add(
+          printable(Json.text(table, "name")),
+          Json.text(table, "kind"),
+          Json.text(table, "rows"),
+          Json.text(table, "bytes"),
+          printable(
+              Json.text(table, "key")
+                  + (table.has("value") ? " -> " + Json.text(table, "value") : "")));
+    }
+    return text.toString();
+  }
+}
