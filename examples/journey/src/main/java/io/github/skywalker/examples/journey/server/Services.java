@@ -178,7 +178,7 @@ final class Services implements KeyspaceListener, AutoCloseable {
     if (groups.mayMissWrites()) {
       clients.tracking().invalidateAll();
     }
-    statistics.sample();
+    serverCommands.sample();
     topology.announce();
   }
 

@@ -10,6 +10,7 @@ import io.github.skywalker.examples.journey.server.cluster.Topology;
 import io.github.skywalker.examples.journey.server.groups.BlockedClients;
 import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.pubsub.Subscriptions;
+import io.github.skywalker.examples.journey.server.statistics.MemoryReport;
 import io.github.skywalker.examples.journey.server.statistics.ProcessUsage;
 import io.github.skywalker.examples.journey.server.statistics.Statistics;
 import io.github.skywalker.examples.journey.server.wire.Reply;
@@ -17,6 +18,7 @@ import io.github.skywalker.examples.journey.server.wire.Request;
 import io.github.skywalker.paxos.PaxosNode;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,12 +40,24 @@ public final class ServerCommands {
   /** The sections that INFO shows only on request. */
   private static final Set<String> LONG_SECTIONS = Set.of("Commandstats", "Latencystats");
 
+  /** Each acknowledged write is in the log, so no change waits for a save. */
+  private static final List<String> PERSISTENCE =
+      List.of(
+          "loading:0",
+          "async_loading:0",
+          "rdb_changes_since_last_save:0",
+          "rdb_bgsave_in_progress:0",
+          "aof_enabled:0",
+          "aof_rewrite_in_progress:0",
+          "aof_rewrite_scheduled:0");
+
   private final Groups groups;
   private final Topology topology;
   private final Clients clients;
   private final BlockedClients blocked;
   private final Subscriptions subscriptions;
   private final Statistics statistics;
+  private final MemoryReport memory;
   private final int port;
   private final long startedNanos = System.nanoTime();
   private final String runId =
@@ -63,7 +77,15 @@ public final class ServerCommands {
     this.blocked = blocked;
     this.subscriptions = subscriptions;
     this.statistics = statistics;
+    this.memory = new MemoryReport(groups::usages);
     this.port = port;
+  }
+
+  /** Updates the rates and the peak of the memory. Call it periodically, from one thread. */
+  public void sample() {
+    if (statistics.sample()) {
+      memory.sample();
+    }
   }
 
   public static Reply time() {
@@ -108,10 +130,11 @@ public final class ServerCommands {
       return sections;
     }
     sections.put("Memory", this::memory);
-    sections.put("Persistence", () -> List.of("loading:0"));
+    sections.put("Persistence", () -> PERSISTENCE);
     sections.put("Stats", this::counters);
     sections.put("Replication", () -> replication(role));
     sections.put("CPU", ProcessUsage::describeProcessor);
+    sections.put("Modules", List::of);
     sections.put("Commandstats", statistics::describeCalls);
     sections.put("Errorstats", statistics::describeErrors);
     sections.put("Latencystats", statistics::describeTimes);
@@ -126,12 +149,14 @@ public final class ServerCommands {
         "redis_version:" + REDIS_VERSION,
         "redis_mode:" + mode(groups, role),
         "os:" + System.getProperty("os.name") + " " + System.getProperty("os.arch"),
+        "arch_bits:64",
         "process_id:" + ProcessHandle.current().pid(),
         "run_id:" + runId,
         "tcp_port:"
             + (role instanceof Role.Watcher
                 ? clients.options().discovery().sentinelPort(port)
                 : port),
+        "server_time_usec:" + ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()),
         "uptime_in_seconds:" + uptime.toSeconds(),
         "uptime_in_days:" + uptime.toDays(),
         "journey_version:" + PaxosNode.version());
@@ -147,14 +172,8 @@ public final class ServerCommands {
 
   private List<String> memory() {
     Settings settings = groups.settings();
-    List<String> lines = new ArrayList<>();
-    lines.add("used_memory:" + total(Usage::usedBytes));
-    lines.add("used_memory_dataset:" + total(Usage::datasetBytes));
-    lines.add("used_memory_scripts:" + total(usage -> usage.scripts().bytes()));
-    lines.add("number_of_cached_scripts:" + total(usage -> usage.scripts().count()));
-    lines.addAll(ProcessUsage.describeMemory());
+    List<String> lines = new ArrayList<>(memory.describe(settings.number(Setting.MAXMEMORY)));
     lines.add("mem_clients_normal:" + clients.bufferBytes());
-    lines.add("maxmemory:" + settings.text(Setting.MAXMEMORY));
     lines.add("maxmemory_policy:" + settings.text(Setting.MAXMEMORY_POLICY));
     return lines;
   }

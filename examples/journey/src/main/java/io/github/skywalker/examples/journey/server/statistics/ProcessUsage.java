@@ -21,11 +21,16 @@ public final class ProcessUsage {
 
   private ProcessUsage() {}
 
-  /** Returns lines for the section "Memory". */
-  public static List<String> describeMemory() {
-    return find("/proc/self/status", "VmRSS:\\s*(\\d+) kB")
-        .map(found -> List.of("used_memory_rss:" + 1024 * Long.parseLong(found.group(1))))
-        .orElse(List.of());
+  static Optional<Long> residentBytes() {
+    return size("/proc/self/status", "VmRSS");
+  }
+
+  static Optional<Long> systemBytes() {
+    return size("/proc/meminfo", "MemTotal");
+  }
+
+  private static Optional<Long> size(String file, String field) {
+    return find(file, field + ":\\s*(\\d+) kB").map(found -> 1024 * Long.parseLong(found.group(1)));
   }
 
   /** Returns the lines of the section "CPU". */

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -38,16 +39,22 @@ public final class Statistics {
     TOTAL_ERROR_REPLIES
   }
 
+  private static final List<Counter> RATES =
+      List.of(
+          Counter.TOTAL_COMMANDS_PROCESSED,
+          Counter.TOTAL_NET_INPUT_BYTES,
+          Counter.TOTAL_NET_OUTPUT_BYTES);
+
   private final Map<String, CommandStatistics> commands = new ConcurrentHashMap<>();
   private final Map<String, LongAdder> errors = new ConcurrentHashMap<>();
   private final Map<Counter, LongAdder> counters =
       new EnumMap<>(Maps.asMap(EnumSet.allOf(Counter.class), counter -> new LongAdder()));
 
-  /** The last sample for the rate of commands. Only the thread of {@link #sample} uses them. */
+  /** The last sample for the rates. Only the thread of {@link #sample} uses them. */
   private long sampledNanos = System.nanoTime();
 
-  private long sampledCalls;
-  private volatile long callsPerSecond;
+  private final Map<Counter, Long> sampled = new EnumMap<>(Counter.class);
+  private volatile Map<Counter, Double> rates = Map.of();
 
   private LongAdder counter(Counter name) {
     return Objects.requireNonNull(counters.get(name));
@@ -103,21 +110,41 @@ public final class Statistics {
     return Reply.OK;
   }
 
-  /** Updates the rate of commands. Call it periodically, from one thread. */
-  public void sample() {
+  /**
+   * Updates the rates. Call it periodically, from one thread.
+   *
+   * @return whether a command has been processed since the last call
+   */
+  public boolean sample() {
     long nanos = System.nanoTime();
-    long calls = counter(Counter.TOTAL_COMMANDS_PROCESSED).sum();
-    callsPerSecond =
-        Math.round(Math.max(0, calls - sampledCalls) * 1e9 / Math.max(1, nanos - sampledNanos));
+    double seconds = Math.max(1, nanos - sampledNanos) / 1e9;
     sampledNanos = nanos;
-    sampledCalls = calls;
+    rates =
+        Maps.toMap(
+            RATES,
+            counter -> {
+              long sum = counter(counter).sum();
+              long before = Objects.requireNonNullElse(sampled.put(counter, sum), 0L);
+              return Math.max(0, sum - before) / seconds;
+            });
+    return rate(Counter.TOTAL_COMMANDS_PROCESSED) > 0;
+  }
+
+  private double rate(Counter counter) {
+    return rates.getOrDefault(counter, 0.0);
+  }
+
+  private String kilobytesPerSecond(Counter counter) {
+    return String.format(Locale.ROOT, "%.2f", rate(counter) / 1024);
   }
 
   /** Returns the lines for the section "Stats" of INFO. */
   public List<String> describeCounters() {
     List<String> lines = new ArrayList<>();
 
-    lines.add("instantaneous_ops_per_sec:" + callsPerSecond);
+    lines.add("instantaneous_ops_per_sec:" + Math.round(rate(Counter.TOTAL_COMMANDS_PROCESSED)));
+    lines.add("instantaneous_input_kbps:" + kilobytesPerSecond(Counter.TOTAL_NET_INPUT_BYTES));
+    lines.add("instantaneous_output_kbps:" + kilobytesPerSecond(Counter.TOTAL_NET_OUTPUT_BYTES));
     for (Counter counter : Counter.values()) {
       lines.add(Ascii.toLowerCase(counter.name()) + ":" + counter(counter).sum());
     }
