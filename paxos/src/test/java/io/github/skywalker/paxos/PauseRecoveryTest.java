@@ -73,6 +73,7 @@ final class PauseRecoveryTest {
   /** Rules N5, N11. No single group lags by many instances. */
   @ParameterizedTest
   @EnumSource
+  @Tag("extended")
   void aNodeGetsMastersOnlyAfterItsMachinesHaveCaughtUp(Gap gap) throws IOException {
     start(30);
     Duration absence = Duration.ofSeconds(10);

@@ -46,10 +46,17 @@ public final class Releases {
 
   private Releases() {}
 
-  /** Returns the archives in a directory of the module's test resources, one for each version. */
+  /**
+   * Returns the archives in a directory of the module's test resources, one for each version. With
+   * {@code -DlastRelease}, returns only those of the last release.
+   */
   public static Stream<Path> archives(String directory) throws IOException {
     try (Stream<Path> files = Files.list(Path.of("src/test/resources", directory))) {
-      return files.sorted().toList().stream();
+      return files
+          .filter(each -> !Boolean.getBoolean("lastRelease") || formatOf(each) == LAST_FORMAT)
+          .sorted()
+          .toList()
+          .stream();
     }
   }
 

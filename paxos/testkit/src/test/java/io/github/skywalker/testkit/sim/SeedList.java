@@ -11,8 +11,11 @@ final class SeedList {
 
   private SeedList() {}
 
+  /** Returns all recorded seeds, or the last ones if {@code -DnewestSeeds} sets their number. */
   static List<Seed> read() throws IOException {
-    return parse(resource("seeds.txt"));
+    List<Seed> all = parse(resource("seeds.txt"));
+    return all.subList(
+        Math.max(0, all.size() - Integer.getInteger("newestSeeds", all.size())), all.size());
   }
 
   private static List<Seed> parse(String text) {
