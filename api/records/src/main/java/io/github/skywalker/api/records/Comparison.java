@@ -66,6 +66,10 @@ record Comparison(Description own, Description released) {
     return path.startsWith(KEY) && path.endsWith("\"");
   }
 
+  private static boolean isIndex(String path) {
+    return path.startsWith(KEY + "index ") || path.startsWith(KEY + "unique index ");
+  }
+
   private long next() {
     return released.version + 1;
   }
@@ -73,6 +77,10 @@ record Comparison(Description own, Description released) {
   private String whyRemovalIsForbidden(String path) {
     if (path.startsWith(ShardKey.LINE)) {
       return "The " + path + " was removed. Keep it.";
+    } else if (isTable(path) && isIndex(path)) {
+      return String.format(
+          "The %s was removed or changed. Keep its declaration, and add removedIn(%s).",
+          path.substring(KEY.length()), next());
     } else if (isTable(path)) {
       return String.format(
           "%s was removed or renamed. Keep its declaration, and add removedIn(%s) or renamed(%<s,"
@@ -91,6 +99,10 @@ record Comparison(Description own, Description released) {
     if (path.startsWith(ShardKey.LINE)) {
       return String.format(
           "has changed from \"%s\" to \"%s\". Keep the released one.", before, now);
+    } else if (isIndex(path) && !now.kind().equals(before.kind())) {
+      return String.format(
+          "has changed from %s to %s. Keep it with removedIn(%s), and add another index.",
+          before.kind(), now.kind(), next());
     } else if (!now.kind().equals(before.kind())) {
       return String.format(
           "has changed from %s to %s. Keep it, and %s. Mark a wider number with @Widened.",
@@ -135,6 +147,8 @@ record Comparison(Description own, Description released) {
       return place.since() > released.version ? null : whyKeyIsTooEarly(path);
     } else if (place.parent() == null && !path.startsWith("command ") && !isTable(path)) {
       return null;
+    } else if (place.isFieldOfKey() && isIndex(path)) {
+      return path + " is new in an index. Keep that with removedIn, and add another index.";
     } else if (place.isFieldOfKey()) {
       return path + " is new in the key of a table. Convert the keys with a TableHistory.";
     } else if ("field".equals(place.noun()) && !place.hasEmptyValue()) {
@@ -143,6 +157,10 @@ record Comparison(Description own, Description released) {
           + " declare it as an Optional.";
     } else if (place.since() > released.version) {
       return null;
+    } else if (isTable(path) && isIndex(path)) {
+      return String.format(
+          "The %s is new, and the last release lacks it. Declare it with addedIn(%s).",
+          path.substring(KEY.length()), next());
     }
     return isTable(path)
         ? String.format(

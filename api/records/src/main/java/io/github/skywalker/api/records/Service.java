@@ -9,6 +9,7 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -375,7 +376,8 @@ public final class Service {
     refusals.describe(description);
     key.ifPresent(own -> own.describe(description, commands, queries));
     tables.forEach((name, table) -> {
-      String path = (table.row.isPresent() ? "table \"" : "timers \"") + name + '"';
+      String kind = table.declared.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+      String path = kind + " \"" + name + '"';
       description.addKey("key of " + path, table.declared, table.key.shape());
       table.row.ifPresent(
           row -> description.addDependent("row of " + path, table.declared.since(), row.shape()));

@@ -45,7 +45,7 @@ final class Calls {
     void change(Consumer<Store> step) throws Exception;
   }
 
-  private final Declarations declared;
+  final Declarations declared;
 
   final Scopes scopes;
 
@@ -201,9 +201,7 @@ final class Calls {
       }
     }
     if (due == null) {
-      declared
-          .jobs()
-          .step(time, groupVersion, steps, store -> new Transaction(store, groupVersion, cause));
+      declared.jobs().step(cause, groupVersion, steps);
     }
     return due != null && format >= 9;
   }

@@ -10,11 +10,13 @@ import io.github.skywalker.api.records.Query;
 import io.github.skywalker.api.records.Result;
 import io.github.skywalker.api.records.Service;
 import io.github.skywalker.api.typed.RefusedException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Declarations {
   /**
-   * One form of a table or of timers.
+   * One form of a table, of timers or of an index.
    *
-   * @param timers null for a table
+   * @param timers null for a table and for an index
    */
   record Stored(Forms table, Form form, @Nullable Timers<?> timers) {}
 
@@ -35,6 +37,11 @@ final class Declarations {
 
   /** By their stored names. */
   private final Map<String, Stored> stored = new HashMap<>();
+
+  private final List<Index<?, ?, ?>> declaredIndexes = new ArrayList<>(0);
+
+  /** By their names. */
+  private final Map<String, IndexEntries> indexes = new TreeMap<>();
 
   private final Map<Class<?>, Function<Object, Result>> commands = new HashMap<>();
   private final Map<Class<?>, Function<Object, Result>> queries = new HashMap<>();
@@ -76,6 +83,33 @@ final class Declarations {
           form.stage.name());
       service = service.withTable(form.description());
     }
+  }
+
+  void addIndex(Index<?, ?, ?> index) {
+    requireIncomplete();
+    declaredIndexes.add(index);
+  }
+
+  /** The methods of an index can add to its declaration until then. */
+  private void completeIndexes() {
+    for (; !declaredIndexes.isEmpty(); declaredIndexes.removeLast()) {
+      IndexEntries index = declaredIndexes.getLast().entries(service);
+      checkState(
+          indexes.putIfAbsent(index.name, index) == null,
+          "%s declares the index \"%s\" twice",
+          machineName(),
+          index.name);
+      index.table.indexes.add(index);
+      for (Form form : index.forms.all) {
+        stored.put(form.storedName(), new Stored(index.forms, form, null));
+      }
+      service = service.withTable(index.description());
+    }
+  }
+
+  /** Returns the index that has a form. */
+  IndexEntries indexOf(Form form) {
+    return requireNonNull(indexes.get(form.stage.name()));
   }
 
   <C extends Command<R>, R extends @Nullable Object> void addCommand(
@@ -156,10 +190,17 @@ final class Declarations {
       StatelessFields.require(machine);
       service
           .key()
-          .ifPresent(
-              key -> stored.values().forEach(each -> Scopes.requireKeyFirst(key, each.form)));
+          .ifPresent(key ->
+              tables()
+                  .forEach(table -> table.all.forEach(form -> Scopes.requireKeyFirst(key, form))));
+      completeIndexes();
       conversion = Conversion.of(stored.values());
-      jobs = new Jobs(List.of(conversion, new Deletion(this)));
+      jobs =
+          new Jobs(
+              List.of(
+                  conversion,
+                  new Deletion(this),
+                  new Filling(List.copyOf(indexes.values()), conversion)));
       isComplete = true;
     }
     return service;
@@ -173,7 +214,7 @@ final class Declarations {
   /** Returns all tables and timers, in the order of their first stored names. */
   List<Forms> tables() {
     return stored.values().stream()
-        .filter(each -> each.form.former == null)
+        .filter(each -> each.form.former == null && !Layout.isIndex(each.form.keys.prefix))
         .sorted(Comparator.comparing(each -> each.form.storedName()))
         .map(Stored::table)
         .toList();
@@ -219,7 +260,7 @@ final class Declarations {
   /** Returns the form of a stored row or timer; null if the machine does not declare it. */
   @Nullable Stored find(byte[] key) {
     Stored found = stored.get(Layout.nameOf(key));
-    return found != null && found.form.isTimers() == Layout.isTimer(key) ? found : null;
+    return found != null && found.form.keys.prefix[0] == key[0] ? found : null;
   }
 
   /** Returns the form of a timer that is due. */

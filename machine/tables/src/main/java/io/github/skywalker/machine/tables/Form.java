@@ -30,18 +30,32 @@ final class Form {
   /** Null in the first form. */
   final @Nullable Form former;
 
-  @SuppressWarnings("unchecked") // Only keys of the stage's type are passed.
   Form(Stage stage, @Nullable Form former, int until) {
+    this(stage, keysOf(stage, former == null), former, until);
+  }
+
+  Form(Stage stage, KeyCodec<Object> keys, @Nullable Form former, int until) {
     this.stage = stage;
+    this.keys = keys;
     this.former = former;
     this.until = until;
-    String name = former == null ? stage.name() : stage.name() + "@" + stage.since();
-    byte[] prefix = isTimers() ? Layout.prefixOfTimers(name) : Layout.prefixOfTable(name);
-    this.keys = new KeyCodec<>(prefix, (Class<Object>) stage.key());
+  }
+
+  @SuppressWarnings("unchecked") // Only keys of the stage's type are passed.
+  private static KeyCodec<Object> keysOf(Stage stage, boolean isFirst) {
+    String name = isFirst ? stage.name() : stage.name() + "@" + stage.since();
+    return new KeyCodec<>(
+        stage.values() == null ? Layout.prefixOfTimers(name) : Layout.prefixOfTable(name),
+        (Class<Object>) stage.key());
   }
 
   boolean isTimers() {
-    return stage.values() == null;
+    return Layout.isTimer(keys.prefix);
+  }
+
+  /** Returns false for timers and indexes. */
+  boolean hasRows() {
+    return stage.values() != null;
   }
 
   String storedName() {
@@ -163,7 +177,7 @@ final class Form {
   @SuppressWarnings("ReferenceEquality") // Each form is one object.
   byte[] valueFrom(Form source, byte[] value, int version) {
     if (source == this) {
-      boolean isCurrent = isTimers() || values(version).lastRemovalUpTo(version) == 0;
+      boolean isCurrent = !hasRows() || values(version).lastRemovalUpTo(version) == 0;
       return isCurrent ? value : convertValue(this, value, row -> row, this, version);
     }
     Form before = requireNonNull(former);

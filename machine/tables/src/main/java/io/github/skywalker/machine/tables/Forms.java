@@ -10,18 +10,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows the entries of one table, or of one set of timers, as if all had its last {@link Form}.
+ * Shows the entries of one table, set of timers or index as if all had its last {@link Form}.
  *
  * <p>New entries are stored in the <em>active</em> form, which is that of the group's version.
  * Earlier forms have entries until the {@link Conversion} has moved them. A key is in at most one
  * form. Thread: apply loop.
  */
 @SuppressWarnings("ReferenceEquality") // Each form is one object.
-final class Forms {
+final class Forms implements RowOrder {
+  /** A stored entry with its form. */
+  record Found(Form form, Entry entry) {}
+
   /** In the order of their versions. */
   final List<Form> all;
 
   final Form last;
+  final Indexes indexes = new Indexes(this);
 
   /** The highest version that adds or converts the table, or removes one of its fields; else 0. */
   private final int lastChange;
@@ -30,18 +34,26 @@ final class Forms {
   long changes;
 
   Forms(TableHistory<?, ?> history) {
+    this(formsOf(history));
+  }
+
+  Forms(List<Form> forms) {
+    this.all = List.copyOf(forms);
+    this.last = forms.getLast();
+    this.lastChange =
+        Math.max(
+            last.stage.since(),
+            last.hasRows() ? last.values(0).lastRemovalUpTo(Integer.MAX_VALUE) : 0);
+  }
+
+  private static List<Form> formsOf(TableHistory<?, ?> history) {
     List<Stage> stages = history.stages;
     List<Form> forms = new ArrayList<>();
     for (int i = 0; i < stages.size(); i++) {
       int until = i + 1 < stages.size() ? stages.get(i + 1).since() : history.removedIn;
       forms.add(new Form(stages.get(i), i == 0 ? null : forms.getLast(), until));
     }
-    this.all = List.copyOf(forms);
-    this.last = forms.getLast();
-    this.lastChange =
-        Math.max(
-            last.stage.since(),
-            last.isTimers() ? 0 : last.values(0).lastRemovalUpTo(Integer.MAX_VALUE));
+    return forms;
   }
 
   /** Returns the form of a version; null if the table is not added yet, or is removed. */
@@ -91,8 +103,37 @@ final class Forms {
     return null;
   }
 
-  /** See {@link Store#page}. */
-  Store.Page page(
+  /** Returns the stored entry of a key, even in a deleted range; null if it has none. */
+  @Nullable Found findStored(Transaction transaction, byte[] key) {
+    for (Form form : live(transaction)) {
+      byte[] stored = form == last ? key : last.keyIn(form, key);
+      byte[] value = stored == null ? null : transaction.stored.get(stored);
+      if (stored != null && value != null) {
+        return new Found(form, new Entry(stored, value));
+      }
+    }
+    return null;
+  }
+
+  /** Returns whether no key of the service has an entry. */
+  boolean isEmpty(Transaction transaction) {
+    return all.stream()
+        .map(form -> form.keys.prefix)
+        .allMatch(prefix ->
+            transaction
+                .store
+                .page(prefix, Layout.endOfPrefix(prefix), false, 1)
+                .entries()
+                .isEmpty());
+  }
+
+  @Override
+  public byte[] keyOfRow(byte[] position) {
+    return position;
+  }
+
+  @Override
+  public Store.Page page(
       Transaction transaction, byte[] from, byte[] to, boolean isDescending, int limit) {
     scopeOf(transaction).requireRange(from, to);
     List<Form> live = live(transaction);
@@ -105,8 +146,12 @@ final class Forms {
   boolean delete(Transaction transaction, byte[] key) {
     var _ = transaction.cause();
     scopeOf(transaction).require(key);
-    boolean hasExisted = false;
     changes++;
+    return indexes.change(transaction, key, null, () -> deleteInAllForms(transaction, key));
+  }
+
+  private boolean deleteInAllForms(Transaction transaction, byte[] key) {
+    boolean hasExisted = false;
     List<Form> live = live(transaction);
     for (Form form : live) {
       byte[] stored = form == last ? key : last.keyIn(form, key);
@@ -121,17 +166,22 @@ final class Forms {
   void deleteRange(Transaction transaction, byte[] from, byte[] to) {
     var _ = transaction.cause();
     scopeOf(transaction).requireRange(from, to);
+    if (!Layout.isBefore(from, to)) {
+      return;
+    }
     changes++;
     transaction.together(() -> {
       for (Form form : live(transaction)) {
         new RangeInForm(transaction, last, form, from, to)
             .forEachRun((start, end) -> Deletion.delete(transaction, this, form, start, end));
       }
+      indexes.afterDeletionFrom(transaction, from);
     });
   }
 
-  /** Removes a stored entry, which may lie in a deleted range. */
+  /** Removes a stored entry, which may lie in a deleted range, from the table and its indexes. */
   void remove(Transaction transaction, Form form, Entry entry) {
+    indexes.remove(transaction, form, entry);
     var _ = set(transaction, entry.key(), null);
   }
 
@@ -162,13 +212,19 @@ final class Forms {
       requireConvertible(active, stored, version);
     }
     changes++;
-    var _ = set(transaction, stored.key(), stored.value());
+    var _ = indexes.change(transaction, key, value, () -> replace(transaction, live, key, stored));
+  }
+
+  /** Returns whether the active form has had the key. */
+  private boolean replace(Transaction transaction, List<Form> live, byte[] key, Entry stored) {
+    boolean hasExisted = set(transaction, stored.key(), stored.value());
     for (Form form : live.subList(1, live.size())) {
       byte[] former = last.keyIn(form, key);
       if (former != null && transaction.stored.get(former) != null) {
         var _ = set(transaction, former, null);
       }
     }
+    return hasExisted;
   }
 
   /** Throws unless the conversions to all later versions can take a stored entry. */
@@ -196,7 +252,7 @@ final class Forms {
         last.stage.name(),
         version);
     var _ = active.keys.encodeToStore(active.keys.decode(formerKey), version);
-    if (!active.isTimers()) {
+    if (active.hasRows()) {
       active.requireKnownIn(active.decode(formerValue, version), version);
     }
     return new Entry(formerKey, formerValue);

@@ -17,6 +17,11 @@ interface Job {
    */
   boolean isPending(Store stored, int version);
 
+  /** Like {@link #isPending}, for a job that must wait for a format of the log. */
+  default boolean canStep(Store stored, int version, int format) {
+    return isPending(stored, version);
+  }
+
   /** Does a bounded part of the work. The caller finishes the transaction. */
   void step(Transaction transaction);
 

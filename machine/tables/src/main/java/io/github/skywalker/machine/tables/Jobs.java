@@ -4,7 +4,6 @@ import com.google.common.primitives.Longs;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * Runs the {@link Job}s of a machine in its wake-ups, so that all replicas make each step between
@@ -50,15 +49,15 @@ final class Jobs {
   }
 
   /** Makes the steps that are due at a time. */
-  void step(Instant time, int version, Calls.Steps steps, Function<Store, Transaction> begin)
-      throws Exception {
+  void step(Transaction.Cause cause, int version, Calls.Steps steps) throws Exception {
+    Instant time = cause.time();
     if (steps.read(stored -> nextStep(stored, version)).map(time::isBefore).orElse(true)) {
       return;
     }
     for (Job job : all) {
-      if (steps.read(stored -> job.isPending(stored, version))) {
+      if (steps.read(stored -> job.canStep(stored, version, cause.format()))) {
         steps.change(stored -> {
-          Transaction transaction = begin.apply(stored);
+          Transaction transaction = new Transaction(stored, version, cause);
           job.step(transaction);
           long next = time.toEpochMilli() + PAUSE_MILLIS;
           var _ = stored.replace(Layout.NEXT_STEP, Longs.toByteArray(next));

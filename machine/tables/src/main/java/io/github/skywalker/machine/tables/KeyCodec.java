@@ -21,9 +21,13 @@ final class KeyCodec<K> {
   private boolean isChecked;
 
   KeyCodec(byte[] prefix, Class<K> type) {
+    this(prefix, type, KeyField.of(type));
+  }
+
+  KeyCodec(byte[] prefix, Class<K> type, KeyField key) {
     this.prefix = prefix;
     this.type = type;
-    this.key = KeyField.of(type);
+    this.key = key;
   }
 
   byte[] encode(K value) {

@@ -15,25 +15,28 @@ import java.util.regex.Pattern;
  * key                        value
  * 'r' name 0 fields          a row of a table
  * 't' name 0 fields          the time of a timer, in milliseconds
+ * 'i' table/name 0 fields    nothing; one of the {@link IndexEntries}
  * 'd' time 't' name 0 fields nothing; sorts the timers by their times
  * 'n'                        the first key that begins with 'd'
  * 'h'                        the {@link Digest}; only in RocksDB
  * 'x' end                    the number and the start of one of the {@link DeletedRanges}
  * 'w' number key             nothing; marks an entry that was written after that deletion
  * 'y'                        the {@link DeletedRanges.Progress}
+ * 'f'                        the {@link Filling.Progress}
  * 'p'                        the time of the next step of the {@link Jobs}
  * 'm'                        the {@link Conversion.Progress}
  * 's'                        the description of the types that have written an imported state
  * </pre>
  *
- * <p>The name of a converted {@link Form} ends with {@code @} and its version. The first two kinds
- * are the state. They enter the digest, and so do 'x' and 'w'. An entry contains nothing of its
- * group, such as a number for its table. Its fields can be read without their classes. So all
+ * <p>The name of a converted {@link Form} ends with {@code @} and its version. The first three
+ * kinds are the state. They enter the digest, and so do 'x' and 'w'. An entry contains nothing of
+ * its group, such as a number for its table. Its fields can be read without their classes. So all
  * entries with a given first field can be found, and moved to another group.
  */
 final class Layout {
   private static final byte ROW = 'r';
   private static final byte TIMER = 't';
+  private static final byte INDEX = 'i';
   private static final byte DUE = 'd';
   private static final byte DELETED = 'x';
   private static final byte SURVIVOR = 'w';
@@ -44,11 +47,13 @@ final class Layout {
   static final byte[] CONVERSION = {'m'};
   static final byte[] DELETED_END = {DELETED + 1};
   static final byte[] DELETION = {'y'};
+  static final byte[] FILLING = {'f'};
   static final byte[] NEXT_STEP = {'p'};
   static final byte[] IMPORTED_TYPES = {'s'};
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
-  private static final Pattern STORED_NAME = Pattern.compile(NAME + "(@[0-9]{1,10})?");
+  private static final Pattern STORED_NAME =
+      Pattern.compile(NAME + "(/" + NAME + ")?(@[0-9]{1,10})?");
 
   private Layout() {}
 
@@ -58,6 +63,10 @@ final class Layout {
 
   static byte[] prefixOfTimers(String name) {
     return prefix(TIMER, name);
+  }
+
+  static byte[] prefixOfIndex(String name) {
+    return prefix(INDEX, name);
   }
 
   static void requireName(String name) {
@@ -83,13 +92,14 @@ final class Layout {
         || Arrays.equals(key, CONVERSION)
         || (key.length > 1 && isInDigest(key))
         || Arrays.equals(key, DELETION)
+        || Arrays.equals(key, FILLING)
         || Arrays.equals(key, NEXT_STEP)
         || Arrays.equals(key, IMPORTED_TYPES);
   }
 
-  /** Returns whether an entry is a row or a timer. */
+  /** Returns whether an entry is a row, a timer or in an index. */
   static boolean isState(byte[] key) {
-    return key[0] == ROW || key[0] == TIMER;
+    return key[0] == ROW || key[0] == TIMER || key[0] == INDEX;
   }
 
   static boolean isInDigest(byte[] key) {
@@ -98,6 +108,10 @@ final class Layout {
 
   static boolean ordersTimers(byte[] key) {
     return key[0] == DUE || key[0] == NEXT_DUE[0];
+  }
+
+  static boolean isIndex(byte[] key) {
+    return key[0] == INDEX;
   }
 
   static boolean isTimer(byte[] key) {

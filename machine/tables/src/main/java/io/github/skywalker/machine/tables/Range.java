@@ -27,13 +27,15 @@ import java.util.stream.StreamSupport;
 public final class Range<K, V> implements Iterable<Row<K, V>> {
   private static final int MAX_PAGE_ROWS = 256;
 
-  private final Table<K, V> table;
+  final Table<K, V> table;
+  private final RowOrder order;
   private final byte[] from;
   private final byte[] to;
   private final boolean isDescending;
 
-  Range(Table<K, V> table, byte[] from, byte[] to, boolean isDescending) {
+  Range(Table<K, V> table, RowOrder order, byte[] from, byte[] to, boolean isDescending) {
     this.table = table;
+    this.order = order;
     this.from = from;
     this.to = to;
     this.isDescending = isDescending;
@@ -61,15 +63,20 @@ public final class Range<K, V> implements Iterable<Row<K, V>> {
 
   /** Returns the same rows in the opposite order. */
   public Range<K, V> reversed() {
-    return new Range<>(table, from, to, !isDescending);
+    return new Range<>(table, order, from, to, !isDescending);
   }
 
-  private Range<K, V> startingAt(byte[] key) {
-    return Layout.isBefore(from, key) ? new Range<>(table, key, to, isDescending) : this;
+  Range<K, V> startingAt(byte[] key) {
+    return Layout.isBefore(from, key) ? new Range<>(table, order, key, to, isDescending) : this;
   }
 
-  private Range<K, V> endingBefore(byte[] key) {
-    return Layout.isBefore(key, to) ? new Range<>(table, from, key, isDescending) : this;
+  /** Returns the rows that are read after a position. */
+  Range<K, V> after(byte[] position) {
+    return isDescending ? endingBefore(position) : startingAt(Layout.after(position));
+  }
+
+  Range<K, V> endingBefore(byte[] key) {
+    return Layout.isBefore(key, to) ? new Range<>(table, order, from, key, isDescending) : this;
   }
 
   /** Returns the first row; empty if there is none. */
@@ -160,10 +167,9 @@ public final class Range<K, V> implements Iterable<Row<K, V>> {
 
     private void read() {
       if (position > 0) {
-        byte[] last = page.entries().get(position - 1).key();
-        rest = isDescending ? rest.endingBefore(last) : rest.startingAt(Layout.after(last));
+        rest = rest.after(page.entries().get(position - 1).key());
       }
-      page = table.forms.page(transaction, rest.from, rest.to, isDescending, pageRows);
+      page = order.page(transaction, rest.from, rest.to, isDescending, pageRows);
       position = 0;
       pageRows = Math.min(MAX_PAGE_ROWS, 4 * pageRows);
     }
@@ -176,7 +182,7 @@ public final class Range<K, V> implements Iterable<Row<K, V>> {
       isPromised = false;
       Entry entry = page.entries().get(position++);
       readBytes += Transaction.ENTRY_BYTES + entry.key().length + (long) entry.value().length;
-      return new Row<>(table.keys.decode(entry.key()), table.decode(entry.value()));
+      return new Row<>(table.keys.decode(order.keyOfRow(entry.key())), table.decode(entry.value()));
     }
   }
 }

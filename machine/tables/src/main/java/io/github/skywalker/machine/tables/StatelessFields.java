@@ -31,6 +31,7 @@ final class StatelessFields {
       List.of(
           Table.class,
           Timers.class,
+          Index.class,
           Range.class,
           Service.class,
           RecordCodec.class,

@@ -79,7 +79,7 @@ public final class StoredKeys {
     return null;
   }
 
-  private static KeyField fieldOf(ShardKey.Type type) {
+  static KeyField fieldOf(ShardKey.Type type) {
     return switch (type) {
       case TEXT -> TEXT;
       case BYTES -> BYTES;

@@ -36,6 +36,7 @@ record StoredRows(Declarations declared, Calls calls) {
    */
   Step check(Store store, byte[] position) throws UnfitException {
     List<Entry> page = store.page(position, END, false, PAGE_ENTRIES).entries();
+    Transaction transaction = new Transaction(store, calls.groupVersion, null);
     int rows = 0;
     long bytes = 0;
     byte[] last = null;
@@ -43,8 +44,9 @@ record StoredRows(Declarations declared, Calls calls) {
       Entry entry = page.get(i);
       try {
         rows += check(entry) ? 1 : 0;
+        checkIndexes(transaction, entry);
       } catch (UnfitException unfit) {
-        if (new DeletedRanges(store).hide(entry.key())) {
+        if (transaction.store.deleted.hide(entry.key())) {
           return new Step(rows, Optional.of(entry.key())); // Waits until it is removed.
         }
         throw unfit;
@@ -53,6 +55,25 @@ record StoredRows(Declarations declared, Calls calls) {
       last = entry.key();
     }
     return new Step(rows, Optional.ofNullable(last).map(Layout::after));
+  }
+
+  /** Compares a row with its indexes, or an entry of an index with its row. */
+  private void checkIndexes(Transaction transaction, Entry entry) throws UnfitException {
+    Declarations.Stored found = Layout.isState(entry.key()) ? declared.find(entry.key()) : null;
+    if (found == null || transaction.store.deleted.hide(entry.key())) {
+      return;
+    }
+    try {
+      if (Layout.isIndex(entry.key())) {
+        IndexEntries index = declared.indexOf(found.form());
+        byte[] key = index.forms.last.keyFrom(found.form(), entry.key());
+        index.table.indexes.requireRowOf(transaction, index, key);
+      } else {
+        found.table().indexes.requireEntriesOf(transaction, found.form(), entry);
+      }
+    } catch (IllegalStateException unfit) {
+      throw new UnfitException(String.valueOf(unfit.getMessage()));
+    }
   }
 
   /** Checks one entry, and returns whether it is a row or a timer. */
@@ -69,7 +90,13 @@ record StoredRows(Declarations declared, Calls calls) {
     }
     String name = Layout.nameOf(key);
     Declarations.Stored found = declared.find(key);
-    if (found == null) {
+    if (found == null && Layout.isIndex(key)) {
+      throw new UnfitException(
+          String.format(
+              "The state has the index \"%s\", which %s does not declare. Keep its declaration,"
+                  + " with removedIn",
+              name, declared.machineName()));
+    } else if (found == null) {
       throw new UnfitException(
           String.format(
               "The state has %s \"%s\", which %s does not declare. Declare that name with its"
@@ -84,15 +111,16 @@ record StoredRows(Declarations declared, Calls calls) {
       requireFindable(form.keys, key);
       if (form.isTimers()) {
         checkState(entry.value().length == Long.BYTES, "A timer of \"%s\" has no time", name);
-      } else {
+      } else if (form.hasRows()) {
         var _ = form.decode(entry.value(), version);
       }
       found.table().requireConvertible(form, entry, version);
+      found.table().indexes.requireIndexable(form, entry, version);
       calls.scopes.requireReachable(found, key, version);
     } catch (RuntimeException unfit) { // Also from a constructor or an accessor.
       throw new UnfitException(String.valueOf(unfit.getMessage()));
     }
-    return true;
+    return !Layout.isIndex(key);
   }
 
   private void requireFit(String description) throws UnfitException {

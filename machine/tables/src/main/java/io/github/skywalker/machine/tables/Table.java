@@ -1,8 +1,14 @@
 package io.github.skywalker.machine.tables;
 
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
+
 import io.github.skywalker.api.records.RecordCodec;
 import io.github.skywalker.api.typed.RefusedException;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rows that are sorted by their keys. A key that is a record sorts by its first field, then by its
@@ -30,6 +36,40 @@ public final class Table<K, V> {
     this.keys = (KeyCodec<K>) forms.last.keys;
   }
 
+  /**
+   * Declares an {@link Index}, in a field or in the constructor of the machine.
+   *
+   * @param name like that of a table; unique in the table
+   * @param function returns a value with one of the types of a key, or null to leave the row out.
+   *     It must be deterministic, and depend only on its argument.
+   * @param type pass nothing; the compiler passes the type of the function's values
+   * @throws IllegalArgumentException if the name or that type is not allowed
+   */
+  @SafeVarargs
+  @SuppressWarnings("varargs") // Only the class of the array is used.
+  public final <I> Index<I, K, V> index(String name, Function<V, @Nullable I> function, I... type) {
+    requireNonNull(function, "function");
+    return declareIndex(name, (_, value) -> function.apply(value), type);
+  }
+
+  /** Like the other {@code index}, with a function of the key and the value of a row. */
+  @SafeVarargs
+  @SuppressWarnings("varargs") // Only the class of the array is used.
+  public final <I> Index<I, K, V> index(
+      String name, BiFunction<K, V, @Nullable I> function, I... type) {
+    return declareIndex(name, requireNonNull(function, "function"), type);
+  }
+
+  @SuppressWarnings("unchecked") // The array has elements of that type.
+  private <I> Index<I, K, V> declareIndex(
+      String name, BiFunction<K, V, @Nullable I> function, I[] type) {
+    checkArgument(type.length == 0, "The index \"%s\" takes only a name and a function", name);
+    Class<I> ofValues = (Class<I>) type.getClass().getComponentType();
+    Index<I, K, V> index = new Index<>(this, name, ofValues, function);
+    calls.declared.addIndex(index);
+    return index;
+  }
+
   /** Returns the value of a key; empty if it has none. */
   public Optional<V> get(K key) {
     byte[] value = forms.get(calls.present(), keys.encode(key));
@@ -44,6 +84,8 @@ public final class Table<K, V> {
   /**
    * Sets the value of a key.
    *
+   * @throws RefusedException if a {@linkplain Index#unique unique index} has another row with its
+   *     value
    * @throws IllegalStateException if the table, the key or the value needs a higher version than
    *     the group has
    */
@@ -87,7 +129,7 @@ public final class Table<K, V> {
   }
 
   private Range<K, V> startingWith(byte[] prefix) {
-    return new Range<>(this, prefix, Layout.endOfPrefix(prefix), false);
+    return new Range<>(this, forms, prefix, Layout.endOfPrefix(prefix), false);
   }
 
   /** Encodes a value for a group with the version of this release. */

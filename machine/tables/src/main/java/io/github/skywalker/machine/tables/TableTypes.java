@@ -21,7 +21,8 @@ abstract class TableTypes implements MachineTypes, StoredEntries {
   @Override
   public void scan(byte[] from, byte[] to, BiPredicate<byte[], byte[]> reader) {
     var _ =
-        read(store -> {
+        read(stored -> {
+          Store store = new VisibleEntries(stored);
           for (byte[] next = from; Layout.isBefore(next, to); ) {
             Store.Page page = store.page(next, to, false, PAGE_ENTRIES);
             for (Entry entry : page.entries()) {

@@ -44,6 +44,9 @@ final class Transaction {
   /** Null until it is needed. */
   private Conversion.@Nullable Progress progress;
 
+  /** Null until it is needed. */
+  private Filling.@Nullable Progress filling;
+
   /** Null in a query. */
   private final @Nullable Cause cause;
 
@@ -85,6 +88,13 @@ final class Transaction {
       progress = Conversion.Progress.of(stored);
     }
     return progress;
+  }
+
+  Filling.Progress filling() {
+    if (filling == null) {
+      filling = new Filling.Progress(stored);
+    }
+    return filling;
   }
 
   /** Sets a row, or deletes it if the value is null. Returns whether readers have seen it. */

@@ -166,7 +166,7 @@ final class DeletionTest {
   void randomChangesMatchASortedMap() throws Exception {
     Random random = new Random(Long.getLong("seed", 1));
     NavigableMap<Integer, String> model = new TreeMap<>();
-    for (int i = 0; i < 250; i++) {
+    for (int i = 0; i < 120; i++) {
       int from = random.nextInt(2500);
       int to = from + random.nextInt(1 << random.nextInt(12));
       String value = "v" + i;

@@ -115,6 +115,10 @@ final class Replicas<M extends Replicas.Machine> implements AutoCloseable {
     return memory.machineTypes().orElseThrow().conversion();
   }
 
+  Optional<Instant> wakeUpTime() {
+    return memory.wakeUpTime();
+  }
+
   /** Returns the number of steps that the conversion has needed. */
   int finishConversion() throws Exception {
     int steps = 0;
