@@ -58,7 +58,8 @@ public interface ClientPolicy {
   /**
    * Returns whether the machine of one group may {@linkplain Effects#send send messages} to another
    * one. A message lets the clients of its sender act in its target. So by default a group may send
-   * only to itself.
+   * only to itself. A message {@linkplain Effects#sendToKey to a key} of the sender's own shards
+   * counts as one to itself.
    *
    * <p>The master of the sender asks before each delivery. The reply to a refused message is {@link
    * MessageReply.Outcome#NOT_EXECUTED}, on all replicas and at each replay. An exception counts as

@@ -51,6 +51,24 @@ public interface Effects {
    */
   boolean send(String group, byte[] command, int requiredVersion);
 
+  /**
+   * Sends a command to the shard that has a key, whatever the number of shards is. The messages of
+   * this group for one key are executed in their order. A machine with tables uses its {@code
+   * Messages} in place of this method.
+   *
+   * @param shards the name of {@link Shards}, or of a single group, which then has all keys
+   * @param keys return in {@link MessageReply#keys}
+   * @param requiredVersion as in {@link #send(String, byte[], int)}
+   * @param isFromReply whether the machine is executing a reply, which it cannot refuse. Neither a
+   *     full backlog nor a deletion then prevents the message.
+   * @return false as for {@link #send(String, byte[])}, if a key is too long, if the name is that
+   *     of one shard, and before {@linkplain Execution#format format} 9
+   */
+  default boolean sendToKey(
+      String shards, MessageKeys keys, byte[] command, int requiredVersion, boolean isFromReply) {
+    throw new UnsupportedOperationException(getClass().getName() + " must implement sendToKey");
+  }
+
   /** Returns a mark for {@link #rollBack}. It is valid until the call of the machine returns. */
   int savepoint();
 

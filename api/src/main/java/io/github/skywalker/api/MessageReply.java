@@ -1,5 +1,7 @@
 package io.github.skywalker.api;
 
+import java.util.Optional;
+
 /**
  * The result of a message that a machine has {@linkplain Effects#send sent}. The arrays belong to
  * the receiver.
@@ -8,8 +10,16 @@ package io.github.skywalker.api;
  * @param command the command of the message
  * @param output the output of the target; empty if it was null, or the outcome is not {@link
  *     Outcome#EXECUTED}
+ * @param keys present for a message of {@link Effects#sendToKey}. The target is then its shard, or
+ *     the name of the shards if they do not exist.
  */
-public record MessageReply(String target, byte[] command, Outcome outcome, byte[] output) {
+public record MessageReply(
+    String target, byte[] command, Outcome outcome, byte[] output, Optional<MessageKeys> keys) {
+  /** Creates the reply to a message without keys. */
+  public MessageReply(String target, byte[] command, Outcome outcome, byte[] output) {
+    this(target, command, outcome, output, Optional.empty());
+  }
+
   /** The end of a message. */
   public enum Outcome {
     /** The target has executed the command. */

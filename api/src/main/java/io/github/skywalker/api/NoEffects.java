@@ -11,6 +11,12 @@ final class NoEffects implements Effects {
   }
 
   @Override
+  public boolean sendToKey(
+      String shards, MessageKeys keys, byte[] command, int requiredVersion, boolean isFromReply) {
+    return false;
+  }
+
+  @Override
   public int savepoint() {
     return 0;
   }

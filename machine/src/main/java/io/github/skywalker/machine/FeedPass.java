@@ -71,6 +71,7 @@ final class FeedPass implements AutoCloseable {
           messages[i] = state.received().admit(step.getDeliver()) ? step.getDeliver() : null;
       case ANSWER -> replies[i] = state.sent().answer(step.getAnswer());
       case BIND -> state.sent().bind(step.getBind());
+      case FORWARD -> state.forward(step.getForward());
       case COMMIT -> state.commit(step.getCommit());
       case REGISTER -> state.register(step.getRegister());
       case REMOVE -> state.remove(step.getRemove());

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.FeedOptions;
+import io.github.skywalker.api.MessageKeys;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.storage.checkpoint.KeptFeed;
@@ -29,6 +30,16 @@ public final class MachineFeed {
 
         @Override
         public boolean send(String group, byte[] command, int requiredVersion) {
+          throw noFeed();
+        }
+
+        @Override
+        public boolean sendToKey(
+            String shards,
+            MessageKeys keys,
+            byte[] command,
+            int requiredVersion,
+            boolean isFromReply) {
           throw noFeed();
         }
 

@@ -10,6 +10,7 @@ import io.github.skywalker.proto.Claim;
 import io.github.skywalker.proto.ConsumerPosition;
 import io.github.skywalker.proto.EventPosition;
 import io.github.skywalker.proto.FeedImage;
+import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.storage.checkpoint.FeedDirectory;
 import io.github.skywalker.storage.checkpoint.KeptFeed;
 import io.github.skywalker.storage.disk.Disk;
@@ -168,6 +169,11 @@ public final class FeedState {
   public void seal(long millis) {
     own().sealedMillis = OptionalLong.of(millis);
     own().effects.isSealed = true;
+  }
+
+  /** Moves waiting messages to the shards of their keys, at the {@link #end} of the value. */
+  public void forward(FeedStep.Forward step) {
+    own().effects.forward(step);
   }
 
   /** Takes the time of the next value, which may end the {@link #seal}. */

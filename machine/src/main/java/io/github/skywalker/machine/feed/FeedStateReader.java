@@ -43,7 +43,9 @@ public final class FeedStateReader {
       row.addWaiting(
           message.toBuilder()
               .setChecksum(MessageResults.checksumOf(message.getCommand()))
-              .clearCommand());
+              .clearCommand()
+              .clearKey()
+              .clearSenderKey());
     }
 
     @Override
@@ -66,7 +68,7 @@ public final class FeedStateReader {
 
     @Override
     public void add(WaitingMessage message, SentMessages.Builder row) {
-      present.add(message.getInstance(), message.getCommand().toByteArray());
+      present.add(message.getInstance(), QueuedMessage.of(message));
     }
 
     @Override

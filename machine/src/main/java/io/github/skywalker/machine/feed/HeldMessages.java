@@ -3,7 +3,6 @@ package io.github.skywalker.machine.feed;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
-import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.github.skywalker.proto.FeedImage;
 import io.github.skywalker.proto.MessageImage;
@@ -28,7 +27,7 @@ public final class HeldMessages implements AutoCloseable {
   /** The tables, without waiting messages and results. */
   final MessageImage.Builder bare = MessageImage.newBuilder();
 
-  /** The commands of the waiting messages with their instances, for each row of sent messages. */
+  /** The {@link QueuedMessage}s with their instances, for each row of sent messages. */
   final List<PackedQueue> commands = new ArrayList<>();
 
   /** The encoded results, for each row of received messages. */
@@ -70,14 +69,8 @@ public final class HeldMessages implements AutoCloseable {
   HeldMessages() {}
 
   boolean isEmpty() {
-    return bare.getSentCount() + bare.getReceivedCount() == 0 && !bare.getHasDeletedTarget();
-  }
-
-  static WaitingMessage message(long instance, byte[] command) {
-    return WaitingMessage.newBuilder()
-        .setInstance(instance)
-        .setCommand(UnsafeByteOperations.unsafeWrap(command))
-        .build();
+    return bare.getSentCount() + bare.getReceivedCount() + bare.getRoutesCount() == 0
+        && !bare.getHasDeletedTarget();
   }
 
   /** Returns the tables with checksums in place of the commands, and without outputs. */
@@ -89,11 +82,11 @@ public final class HeldMessages implements AutoCloseable {
           .get(row)
           .visit(
               0,
-              (instance, command) -> {
+              (instance, queued) -> {
                 sent.addWaiting(
                     WaitingMessage.newBuilder()
                         .setInstance(instance)
-                        .setChecksum(Checksum.of(command)));
+                        .setChecksum(Checksum.of(QueuedMessage.command(queued))));
                 return true;
               });
     }
@@ -151,7 +144,7 @@ public final class HeldMessages implements AutoCloseable {
               bare.getSent(row),
               SentMessages.WAITING_FIELD_NUMBER,
               commands.get(row),
-              (instance, command) -> message(instance, command).toByteArray()));
+              (instance, queued) -> QueuedMessage.toProto(instance, queued).build().toByteArray()));
     }
     for (int row = 0; row < results.size(); row++) {
       rows.add(

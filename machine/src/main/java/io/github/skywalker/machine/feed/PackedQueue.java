@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,10 +140,18 @@ final class PackedQueue {
 
   /** Moves all arrays of another queue to the end of this one, and gives them a label. */
   void takeAll(PackedQueue other, long label) {
+    takeAll(other, pack -> new Pack(label, pack.content, pack.count, pack.first, pack.end));
+  }
+
+  /** Moves all arrays of another queue to the end of this one, with their labels. */
+  void takeAll(PackedQueue other) {
+    takeAll(other, pack -> pack);
+  }
+
+  private void takeAll(PackedQueue other, UnaryOperator<Pack> change) {
     pack();
     other.settle();
-    other.packs.forEach(
-        pack -> packs.add(new Pack(label, pack.content, pack.count, pack.first, pack.end)));
+    other.packs.forEach(pack -> packs.add(change.apply(pack)));
     size += other.size;
     other.packs.clear();
     other.size = 0;

@@ -5,6 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.FeedOptions;
+import io.github.skywalker.api.LogFormat;
+import io.github.skywalker.api.MessageKeys;
+import io.github.skywalker.api.Shard;
+import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.RequiredVersion;
 import io.github.skywalker.storage.disk.SpillStore;
 import java.io.IOException;
@@ -31,6 +35,9 @@ final class PendingEffects implements Effects {
   private final PendingEvents events;
   private final ArrayList<Message> messages = new ArrayList<>(0);
   private final Map<String, Outbox> outboxes = new TreeMap<>();
+
+  /** They follow the messages of the value, which have used the former routes. Rule O20. */
+  private final List<FeedStep.Forward> forwards = new ArrayList<>(0);
 
   /** At least the memory of the loose commands in all outboxes. */
   private int looseBytes;
@@ -78,26 +85,50 @@ final class PendingEffects implements Effects {
   @Override
   public boolean send(String group, byte[] command, int requiredVersion) {
     requireExecution();
-    // UTF-8 would turn a single surrogate into "?", and so into the name of another group.
-    boolean isSent =
-        !isSealed
-            && group.length() <= Catalog.MAX_NAME_CHARACTERS
-            && command.length <= MAX_MESSAGE_BYTES
-            && group.equals(new String(group.getBytes(UTF_8), UTF_8))
-            && sent.reserve(group, command.length, full.contains(group));
-    if (isSent) {
-      add(
-          outboxes.computeIfAbsent(group, name -> new Outbox(name, sent.newQueue())),
-          command,
-          requiredVersion);
-    }
-    return isSent;
+    return isValid(group, command)
+        && send(group, QueuedMessage.of(null, command), requiredVersion, false);
   }
 
-  private void add(Outbox outbox, byte[] command, int requiredVersion) {
-    messages.add(new Message(savepoint(), outbox, command.length, requiredVersion));
+  @Override
+  public boolean sendToKey(
+      String shards, MessageKeys keys, byte[] command, int requiredVersion, boolean isFromReply) {
+    requireExecution();
+    return LogFormat.present() >= 9
+        && isValid(shards, command)
+        && keys.fit()
+        && Shard.ofGroup(shards).isEmpty()
+        && send(
+            sent.resolve(shards, keys.target()),
+            QueuedMessage.of(keys, command),
+            requiredVersion,
+            isFromReply);
+  }
+
+  private static boolean isValid(String group, byte[] command) {
+    // UTF-8 would turn a single surrogate into "?", and so into the name of another group.
+    return group.length() <= Catalog.MAX_NAME_CHARACTERS
+        && command.length <= MAX_MESSAGE_BYTES
+        && group.equals(new String(group.getBytes(UTF_8), UTF_8));
+  }
+
+  private boolean send(String group, byte[] queued, int requiredVersion, boolean isFromReply) {
+    int length = QueuedMessage.length(queued);
+    if (isFromReply) {
+      sent.reserveAnyway(group, length);
+    } else if (isSealed || !sent.reserve(group, length, full.contains(group))) {
+      return false;
+    }
+    add(
+        outboxes.computeIfAbsent(group, name -> new Outbox(name, sent.newQueue())),
+        queued,
+        requiredVersion);
+    return true;
+  }
+
+  private void add(Outbox outbox, byte[] queued, int requiredVersion) {
+    messages.add(new Message(savepoint(), outbox, QueuedMessage.length(queued), requiredVersion));
     looseBytes -= outbox.commands.looseBytes();
-    outbox.commands.add(0, command.clone());
+    outbox.commands.add(0, queued);
     looseBytes += outbox.commands.looseBytes();
     if (looseBytes > LOOSE_BYTES) {
       outboxes.values().forEach(each -> each.commands.settle());
@@ -126,8 +157,12 @@ final class PendingEffects implements Effects {
     return events.size() > 0;
   }
 
+  void forward(FeedStep.Forward step) {
+    forwards.add(step);
+  }
+
   boolean hasMessages() {
-    return !messages.isEmpty();
+    return !messages.isEmpty() || !forwards.isEmpty();
   }
 
   void moveTo(EventLog log, long instance, long millis, FeedOptions options) throws IOException {
@@ -146,6 +181,9 @@ final class PendingEffects implements Effects {
             outbox.commands,
             required.getOrDefault(outbox.target, List.of()));
       }
+    }
+    for (FeedStep.Forward step : forwards) {
+      sent.forward(step, instance);
     }
     clear();
   }
@@ -177,6 +215,7 @@ final class PendingEffects implements Effects {
     events.clear();
     outboxes.values().forEach(outbox -> outbox.commands.release());
     outboxes.clear();
+    forwards.clear();
     looseBytes = 0;
     messages.clear();
     messages.trimToSize();

@@ -11,15 +11,17 @@ import io.github.skywalker.util.Checksum;
 import io.github.skywalker.util.ExceptionText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that a group has sent, until it has executed their replies. Rules O5, O7.
+ * The messages that a group has sent, until it has executed their replies. Rules O5, O7, O20.
  *
  * <p>Thread: any for reading, apply loop for changes. Guarded by this object.
  */
@@ -44,7 +46,7 @@ public final class SentTable {
     /** All fields except the waiting messages. */
     final SentMessages.Builder state;
 
-    /** The commands of the messages without a reply, labelled with their instances. */
+    /** The {@link QueuedMessage}s without a reply, labelled with their instances. */
     final PackedQueue waiting;
 
     Target(SentMessages.Builder state, PackedQueue waiting) {
@@ -57,10 +59,10 @@ public final class SentTable {
       long[] room = {maxBytes};
       waiting.visit(
           0,
-          (instance, command) -> {
-            room[0] -= command.length;
+          (instance, queued) -> {
+            room[0] -= QueuedMessage.length(queued);
             if (room[0] >= 0 && first.getWaitingCount() < messages) {
-              first.addWaiting(HeldMessages.message(instance, command));
+              first.addWaiting(QueuedMessage.toProto(instance, queued));
             }
             return room[0] >= 0 && first.getWaitingCount() < messages;
           });
@@ -70,6 +72,22 @@ public final class SentTable {
     boolean isBoundTo(boolean isBound, int group) {
       return state.hasBound() == isBound && state.getBound() == group;
     }
+
+    /** Whether no group can have got one of the waiting messages. */
+    boolean isUnoffered() {
+      return waiting.isEmpty()
+          || (!state.hasBound() && state.getAbandoned() <= state.getAnswered());
+    }
+
+    /**
+     * Notes the version of the message with a number. One with a lower version waits in any case.
+     */
+    void require(long number, int version) {
+      int count = state.getRequiredCount();
+      if (version > (count == 0 ? 0 : state.getRequired(count - 1).getVersion())) {
+        state.addRequiredBuilder().setFrom(number).setVersion(version);
+      }
+    }
   }
 
   private final Map<String, Target> targets = new TreeMap<>();
@@ -77,6 +95,7 @@ public final class SentTable {
   /** The size of the waiting and the reserved messages, for each target that has any. */
   private final Map<String, Long> backlog = new TreeMap<>();
 
+  private final MessageRoutes routes = new MessageRoutes();
   private final LongConsumer onSent;
   private final SpillStore commands;
   private long bytes;
@@ -112,6 +131,11 @@ public final class SentTable {
     return fits;
   }
 
+  /** Like {@link #reserve}, for a message of a reply. It still leaves less room for the others. */
+  synchronized void reserveAnyway(String target, int length) {
+    count(target, sizeOf(target, length));
+  }
+
   synchronized void release(String target, int length) {
     count(target, -sizeOf(target, length));
   }
@@ -141,18 +165,97 @@ public final class SentTable {
    */
   synchronized void add(
       String name, long instance, PackedQueue messages, List<RequiredVersion> required) {
-    Target target =
-        targets.computeIfAbsent(
-            name, first -> new Target(SentMessages.newBuilder().setTarget(name), newQueue()));
+    Target target = rowOf(name);
     long before = target.state.getAnswered() + target.waiting.size();
-    for (RequiredVersion each : required) {
-      int count = target.state.getRequiredCount();
-      // A message with a lower version waits behind the earlier ones in any case.
-      if (count == 0 || target.state.getRequired(count - 1).getVersion() < each.getVersion()) {
-        target.state.addRequired(each.toBuilder().setFrom(before + each.getFrom()));
-      }
-    }
+    required.forEach(each -> target.require(before + each.getFrom(), each.getVersion()));
     target.waiting.takeAll(messages, instance);
+  }
+
+  private Target rowOf(String name) {
+    return targets.computeIfAbsent(
+        name, first -> new Target(SentMessages.newBuilder().setTarget(name), newQueue()));
+  }
+
+  /** Returns the target that takes the messages for a key now. */
+  synchronized String resolve(String shards, byte[] key) {
+    return routes.resolve(shards, key);
+  }
+
+  /** Whether no group can have got a message that waits for some shards. */
+  public synchronized boolean mayForgetRoutes(String shards) {
+    return rowsOf(shards).stream().allMatch(Target::isUnoffered);
+  }
+
+  private List<Target> rowsOf(String shards) {
+    return targets.values().stream()
+        .filter(row -> MessageRoutes.shardsOf(row.state.getTarget()).equals(shards))
+        .toList();
+  }
+
+  /** Changes the routes, and moves the messages for keys to their new queues. Rule O20. */
+  synchronized void forward(FeedStep.Forward step, long instance) throws IOException {
+    String name = step.getTarget();
+    Target source = targets.get(name);
+    if (step.getCount() == 0 && mayForgetRoutes(name)) {
+      routes.forget(name);
+      for (Target row : rowsOf(name)) {
+        if (!row.equals(source)) {
+          move(row, name, instance);
+        }
+      }
+    } else if (source != null && source.isUnoffered() && routes.add(name, step.getCount())) {
+      move(source, name, instance);
+    }
+  }
+
+  /**
+   * A message keeps its instance in a new row. It then gets the same sender and number again if a
+   * recovery loses this step, so that the target does not execute it twice.
+   *
+   * @param via the target whose routes the messages follow
+   */
+  private void move(Target source, String via, long instance) throws IOException {
+    String from = source.state.getTarget();
+    SentMessages before = source.state.build();
+    Set<String> oldRows = Set.copyOf(targets.keySet());
+    Set<Target> changed = new LinkedHashSet<>(List.of(source));
+    PackedQueue messages = newQueue();
+    messages.takeAll(source.waiting);
+    source.state.clearRequired();
+    long[] number = {before.getAnswered()};
+    try {
+      messages.visit(
+          0,
+          (label, queued) -> {
+            String to =
+                QueuedMessage.keys(queued)
+                    .map(keys -> routes.resolve(via, keys.target()))
+                    .orElse(from);
+            Target row = rowOf(to);
+            release(from, QueuedMessage.length(queued));
+            reserveAnyway(to, QueuedMessage.length(queued));
+            row.waiting.add(to.equals(from) || !oldRows.contains(to) ? label : instance, queued);
+            row.require(
+                row.state.getAnswered() + row.waiting.size(), requiredVersion(before, ++number[0]));
+            changed.add(row);
+            return true;
+          });
+      for (Target row : changed) {
+        row.waiting.requireKept();
+      }
+    } finally {
+      messages.release();
+    }
+    forgetIfUnused(source);
+  }
+
+  /** Returns the version that the waiting message with a number requires. Rule U5. */
+  public static int requiredVersion(SentMessages sent, long number) {
+    int version = 0;
+    for (RequiredVersion each : sent.getRequiredList()) {
+      version = each.getFrom() <= number ? each.getVersion() : version;
+    }
+    return version;
   }
 
   /** Changes the binding of a name, if it is the expected one. */
@@ -192,8 +295,9 @@ public final class SentTable {
         || step.getInstance() != target.waiting.firstLabel()) {
       return null;
     }
-    byte[] command = removeFirst(target.waiting);
-    release(step.getTarget(), command.length);
+    byte[] queued = removeFirst(target.waiting);
+    byte[] command = QueuedMessage.command(queued);
+    release(step.getTarget(), QueuedMessage.length(queued));
     if (step.hasBound()) {
       extendStream(target.state, step.getSender());
     }
@@ -211,7 +315,12 @@ public final class SentTable {
         step.getNumber() <= target.state.getAbandoned()
             ? MessageReply.Outcome.TARGET_DELETED
             : MessageReply.Outcome.valueOf(result.getOutcome().name());
-    return new MessageReply(step.getTarget(), command, outcome, result.getOutput().toByteArray());
+    return new MessageReply(
+        step.getTarget(),
+        command,
+        outcome,
+        result.getOutput().toByteArray(),
+        QueuedMessage.keys(queued));
   }
 
   private byte[] removeFirst(PackedQueue waiting) {
@@ -220,10 +329,9 @@ public final class SentTable {
       answered = waiting;
     }
     try {
-      // A copy, since deliveries and checkpoints may still use the array.
-      byte[] command = waiting.first().clone();
+      byte[] queued = waiting.first();
       waiting.removeFirst();
-      return command;
+      return queued;
     } catch (IOException failed) {
       throw unreadable(failed);
     }
@@ -269,7 +377,7 @@ public final class SentTable {
 
   /** Whether no message waits, and no name has ever been bound. */
   public synchronized boolean isEmpty() {
-    return targets.isEmpty() && !hasDeletedTarget;
+    return targets.isEmpty() && routes.isEmpty() && !hasDeletedTarget;
   }
 
   /** Returns the names that are bound or have waiting messages. */
@@ -306,6 +414,7 @@ public final class SentTable {
 
   synchronized void captureInto(HeldMessages image) {
     image.bare.setHasDeletedTarget(hasDeletedTarget);
+    routes.captureInto(image.bare);
     for (Target target : targets.values()) {
       image.bare.addSent(target.state);
       image.commands.add(target.waiting.share());
@@ -320,6 +429,7 @@ public final class SentTable {
   synchronized void restore(HeldMessages image) {
     releaseCommands();
     hasDeletedTarget = image.bare.getHasDeletedTarget();
+    routes.restore(image.bare);
     targets.clear();
     backlog.clear();
     bytes = 0;
@@ -327,7 +437,8 @@ public final class SentTable {
       SentMessages sent = image.bare.getSent(row);
       PackedQueue waiting = image.commands.get(row);
       targets.put(sent.getTarget(), new Target(sent.toBuilder(), waiting.share()));
-      count(sent.getTarget(), waiting.size() * sizeOf(sent.getTarget(), 0) + waiting.addedBytes());
+      // The first byte of a QueuedMessage does not count.
+      count(sent.getTarget(), waiting.size() * sizeOf(sent.getTarget(), -1) + waiting.addedBytes());
     }
   }
 }

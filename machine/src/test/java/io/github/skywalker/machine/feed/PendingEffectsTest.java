@@ -159,8 +159,9 @@ final class PendingEffectsTest {
     MessageImage image = written(feed);
     restoreFrom(feed.capture());
 
-    assertEquals(HEAP_BYTES, messages.heapBytes());
-    assertEquals(30 * 50_000, bytesIn(messages));
+    long queued = QueuedMessage.of(null, new byte[50_000]).length;
+    assertEquals(HEAP_BYTES / queued * queued, messages.heapBytes());
+    assertEquals(30 * queued, bytesIn(messages));
     assertEquals(image, written(feed));
     assertEquals(2, feed.sent().first("target", 30, 120_000).getWaitingCount());
   }

@@ -52,7 +52,7 @@ record SavedMessages(long instance, MessageImage image, boolean hasLog) {
       return false;
     }
     FeedStep step = FeedEntries.stepOf(entry);
-    return step.hasDeliver() || step.hasAnswer() || step.hasBind();
+    return step.hasDeliver() || step.hasAnswer() || step.hasBind() || step.hasForward();
   }
 
   private static SavedMessages read(GroupCheckpoints place, CheckpointManifest manifest)

@@ -3,6 +3,7 @@ package io.github.skywalker.testkit;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.MessageKeys;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.Validity;
 import io.github.skywalker.storage.node.NodeDirectory;
@@ -22,8 +23,17 @@ public final class RecordingEffects implements Effects {
   /** An event that the machine has emitted. */
   public record Event(byte[] key, byte[] value) {}
 
-  /** A message that the machine has sent. */
-  public record Message(String target, byte[] command) {}
+  /**
+   * A message that the machine has sent.
+   *
+   * @param keys present if it was sent to a key. The target is then the name of the shards.
+   */
+  public record Message(String target, byte[] command, Optional<MessageKeys> keys) {
+    /** Creates a message without keys. */
+    public Message(String target, byte[] command) {
+      this(target, command, Optional.empty());
+    }
+  }
 
   private final int version;
   private final List<Record> effects = new ArrayList<>();
@@ -52,7 +62,12 @@ public final class RecordingEffects implements Effects {
   /** Returns the execution of the reply to a message. */
   public Execution reply(Message sent, MessageReply.Outcome outcome, byte[] output) {
     MessageReply reply =
-        new MessageReply(sent.target(), sent.command().clone(), outcome, output.clone());
+        new MessageReply(
+            sent.target(),
+            sent.command().clone(),
+            outcome,
+            output.clone(),
+            sent.keys().map(MessageKeys::copy));
     return next(new byte[0], Optional.empty(), Optional.of(reply));
   }
 
@@ -110,6 +125,19 @@ public final class RecordingEffects implements Effects {
       return false;
     }
     effects.add(new Message(group, command.clone()));
+    return true;
+  }
+
+  @Override
+  public boolean sendToKey(
+      String shards, MessageKeys keys, byte[] command, int requiredVersion, boolean isFromReply) {
+    if ((isBacklogFull && !isFromReply)
+        || shards.length() > Catalog.MAX_NAME_CHARACTERS
+        || command.length > MAX_MESSAGE_BYTES
+        || !keys.fit()) {
+      return false;
+    }
+    effects.add(new Message(shards, command.clone(), Optional.of(keys.copy())));
     return true;
   }
 

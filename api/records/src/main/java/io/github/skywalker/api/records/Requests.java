@@ -117,6 +117,10 @@ final class Requests<T> {
     }
   }
 
+  String nameOf(Class<?> request) {
+    return choice.partOf(request).name();
+  }
+
   /** Returns the version that has added the request with a stored name. */
   int sinceOf(String name) {
     return choice.parts().stream()

@@ -150,6 +150,12 @@ public final class Service {
     return key;
   }
 
+  /** Returns whether a class is one of the {@link #commands}, and has a key. */
+  public boolean hasKey(Class<? extends Command<?>> command) {
+    return commands().contains(command)
+        && key.filter(own -> own.commands.containsKey(commands.nameOf(command))).isPresent();
+  }
+
   /**
    * Returns the key of a command, for {@link Shards#of(byte[])}; empty if it has none.
    *

@@ -180,7 +180,7 @@ public final class Codecs<C, Q, R> {
 
   private R decode(byte[] answer, String detail) {
     if (startsWith(answer, refusalPrefix)) {
-      throw decodeRefusal(withoutPrefix(refusalPrefix, answer), detail);
+      throw decodeRefusal(withoutPrefix(refusalPrefix, answer), detail, true);
     }
     if (!startsWith(answer, resultPrefix)) {
       throw new NoOutputException(
@@ -199,7 +199,7 @@ public final class Codecs<C, Q, R> {
     }
   }
 
-  private RefusedException decodeRefusal(byte[] bytes, String detail) {
+  private RefusedException decodeRefusal(byte[] bytes, String detail, boolean showsValue) {
     int end = 0;
     while (end < bytes.length && bytes[end] != VALUE) {
       end++;
@@ -210,7 +210,7 @@ public final class Codecs<C, Q, R> {
     }
     try {
       Object reason = refusals.decode(Arrays.copyOfRange(bytes, end + 1, bytes.length));
-      return new RefusedException(reason.toString(), detail, reason);
+      return new RefusedException(showsValue ? reason.toString() : text, detail, reason);
     } catch (IOException | RefusedException ofLaterRelease) {
       RefusedException refusal = new RefusedException(text, detail, null);
       refusal.addSuppressed(ofLaterRelease);
@@ -258,6 +258,27 @@ public final class Codecs<C, Q, R> {
       return Status.Fate.NEVER;
     }
     return startsWith(reply.output(), resultPrefix) ? Status.Fate.APPLIED : Status.Fate.UNKNOWN;
+  }
+
+  /**
+   * Returns the reason why the {@link #fateOf} a message is {@code NEVER}; otherwise empty. Its
+   * text is equal on all replicas, so it has only the name of a {@linkplain #withRefusals value}.
+   */
+  public Optional<RefusedException> refusalOf(MessageReply reply) {
+    if (fateOf(reply) != Status.Fate.NEVER) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        switch (reply.outcome()) {
+          case EXECUTED -> decodeRefusal(withoutPrefix(refusalPrefix, reply.output()), "", false);
+          case NO_GROUP -> new RefusedException("\"" + reply.target() + "\" does not exist");
+          default ->
+              new RefusedException(
+                  "\""
+                      + reply.target()
+                      + "\" has not executed the message: its machine has no"
+                      + " feedOptions, the policy forbids the message, or the command was skipped");
+        });
   }
 
   /**

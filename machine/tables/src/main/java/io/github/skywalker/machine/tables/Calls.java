@@ -8,6 +8,7 @@ import com.google.common.primitives.Bytes;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FiredTimers;
+import io.github.skywalker.api.MessageKeys;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.records.ChangedValueException;
 import io.github.skywalker.api.records.Command;
@@ -113,8 +114,9 @@ final class Calls {
   void takeReply(MessageReply reply, Execution execution, Store store) {
     groupVersion = execution.version();
     Transaction transaction = new Transaction(store, groupVersion, causeOf(execution));
-    transaction.scope = scopes.ofKey(Optional.empty(), groupVersion);
-    change(transaction, () -> declared.takeReply(reply));
+    transaction.scope = scopes.ofKey(reply.keys().flatMap(MessageKeys::sender), groupVersion);
+    transaction.isReply = true;
+    change(transaction, () -> declared.replies().take(reply));
   }
 
   /** Deletes all rows and timers of a key in the present call. */

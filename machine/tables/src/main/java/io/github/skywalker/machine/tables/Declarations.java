@@ -45,7 +45,7 @@ final class Declarations {
 
   private final Map<Class<?>, Function<Object, Result>> commands = new HashMap<>();
   private final Map<Class<?>, Function<Object, Result>> queries = new HashMap<>();
-  private @Nullable Consumer<MessageReply> onReply;
+  private final ReplyFunctions replies;
   private Service service;
   private Conversion conversion = Conversion.NONE;
   private Jobs jobs = Jobs.NONE;
@@ -54,6 +54,7 @@ final class Declarations {
   Declarations(Class<?> machine, Service service) {
     this.machine = machine;
     this.service = service;
+    this.replies = new ReplyFunctions(machine.getName());
   }
 
   String machineName() {
@@ -171,8 +172,22 @@ final class Declarations {
 
   void setOnReply(Consumer<MessageReply> function) {
     requireIncomplete();
-    checkState(onReply == null, "%s has two functions for replies", machineName());
-    onReply = function;
+    replies.setUntyped(function);
+  }
+
+  <C extends Command<?>> Messages<C> addMessages(Messages<C> messages) {
+    requireIncomplete();
+    replies.add(messages);
+    return messages;
+  }
+
+  ReplyFunctions replies() {
+    return replies;
+  }
+
+  /** Returns the commands and queries of the machine, also while it declares its tables. */
+  Service requests() {
+    return service;
   }
 
   private void requireIncomplete() {
@@ -249,12 +264,6 @@ final class Declarations {
   /** A constant with a body has a class of its own. */
   private static Class<?> classOf(Object request) {
     return request instanceof Enum<?> constant ? constant.getDeclaringClass() : request.getClass();
-  }
-
-  void takeReply(MessageReply reply) {
-    if (onReply != null) {
-      onReply.accept(reply);
-    }
   }
 
   /** Returns the form of a stored row or timer; null if the machine does not declare it. */

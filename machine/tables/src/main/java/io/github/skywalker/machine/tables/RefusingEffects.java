@@ -1,6 +1,7 @@
 package io.github.skywalker.machine.tables;
 
 import io.github.skywalker.api.Effects;
+import io.github.skywalker.api.MessageKeys;
 import io.github.skywalker.api.typed.RefusedException;
 
 /** Refuses a call whose event is too large, like one whose rows are. Thread: apply loop. */
@@ -16,6 +17,12 @@ record RefusingEffects(Effects ofGroup) implements Effects {
   @Override
   public boolean send(String group, byte[] command, int requiredVersion) {
     return ofGroup.send(group, command, requiredVersion);
+  }
+
+  @Override
+  public boolean sendToKey(
+      String shards, MessageKeys keys, byte[] command, int requiredVersion, boolean isFromReply) {
+    return ofGroup.sendToKey(shards, keys, command, requiredVersion, isFromReply);
   }
 
   @Override

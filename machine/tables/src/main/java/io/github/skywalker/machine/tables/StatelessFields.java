@@ -32,6 +32,7 @@ final class StatelessFields {
           Table.class,
           Timers.class,
           Index.class,
+          Messages.class,
           Range.class,
           Service.class,
           RecordCodec.class,
@@ -68,6 +69,7 @@ final class StatelessFields {
         || Modifier.isTransient(modifiers)
         || field.getType() == Table.class
         || field.getType() == Timers.class
+        || field.getType() == Messages.class
         || (Modifier.isFinal(modifiers) && isStateless(field.getGenericType(), new HashSet<>()));
   }
 

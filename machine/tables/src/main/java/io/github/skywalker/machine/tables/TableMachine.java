@@ -5,9 +5,11 @@ import static java.util.Objects.requireNonNull;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.FiredTimers;
 import io.github.skywalker.api.MachineTypes;
 import io.github.skywalker.api.MessageReply;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.records.Command;
@@ -20,6 +22,7 @@ import io.github.skywalker.api.typed.TypedMachine;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -138,8 +141,41 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
   }
 
   /**
-   * Declares the function that takes the results of the messages that this machine has sent. It
-   * cannot refuse a result: a {@link RefusedException} halts the group, like any other exception.
+   * Declares messages to other keys of this service. A machine that was released without {@link
+   * #feedOptions} must override them, with the version that adds its first messages.
+   *
+   * @param type a command with a {@linkplain Service#withKey key}
+   * @param onReply gets each command with its end. Later releases must keep it while replies can
+   *     arrive.
+   */
+  protected final <C extends Command<R>, R extends @Nullable Object> Messages<C> messages(
+      Class<C> type, BiConsumer<C, Reply<R>> onReply) {
+    return declared.addMessages(
+        Messages.of(calls, null, declared.requests(), type, requireNonNull(onReply, "onReply")));
+  }
+
+  /**
+   * Like the other {@code messages}, for the keys of other shards. Their machine takes messages if
+   * it declares some itself, or overrides {@link #feedOptions}.
+   *
+   * @param shards the name of the shards, or of a single group with all keys
+   */
+  protected final <C extends Command<R>, R extends @Nullable Object> Messages<C> messages(
+      String shards, Service service, Class<C> type, BiConsumer<C, Reply<R>> onReply) {
+    return declared.addMessages(
+        Messages.of(
+            calls, Shard.checkName(shards), service, type, requireNonNull(onReply, "onReply")));
+  }
+
+  /** Returns the default options if the machine declares {@link Messages}, and otherwise none. */
+  @Override
+  public Optional<FeedOptions> feedOptions() {
+    return declared.replies().hasMessages() ? Optional.of(FeedOptions.DEFAULT) : Optional.empty();
+  }
+
+  /**
+   * Declares the function that takes the results of the messages of {@link Effects#send}. It cannot
+   * refuse a result: a {@link RefusedException} halts the group, like any other exception.
    */
   protected final void onReply(Consumer<MessageReply> function) {
     declared.setOnReply(requireNonNull(function, "function"));

@@ -41,6 +41,9 @@ final class Transaction {
   /** Set before the function of the call runs. */
   KeyScope scope = KeyScope.ALL;
 
+  /** Whether the call takes the reply to a message, and so cannot be refused. */
+  boolean isReply;
+
   /** Null until it is needed. */
   private Conversion.@Nullable Progress progress;
 

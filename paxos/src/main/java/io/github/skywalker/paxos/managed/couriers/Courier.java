@@ -6,6 +6,8 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Entry;
+import io.github.skywalker.machine.feed.MessageRoutes;
+import io.github.skywalker.machine.feed.SentTable;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.feed.GroupCalls;
 import io.github.skywalker.paxos.group.status.GroupView;
@@ -22,7 +24,6 @@ import io.github.skywalker.proto.MessageCall;
 import io.github.skywalker.proto.MessageRange;
 import io.github.skywalker.proto.MessageResult;
 import io.github.skywalker.proto.MessageResult.Outcome;
-import io.github.skywalker.proto.RequiredVersion;
 import io.github.skywalker.proto.SentMessages;
 import io.github.skywalker.proto.StepCause;
 import io.github.skywalker.proto.WaitingMessage;
@@ -35,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers the messages of one group to one name, a batch at a time. Each step follows from the
- * replica and the catalog, and is harmless if it is repeated or late. Rules O14, O16, O5 to O8.
+ * replica and the catalog, and is harmless if it is repeated or late. Rules O14, O16, O5 to O8,
+ * O20.
  *
  * <p>Thread: the loop of the heartbeats.
  */
@@ -142,8 +144,12 @@ final class Courier {
     if (abandoned > 0) {
       return answerWithoutGroup(sent, (int) abandoned, Outcome.NO_GROUP);
     }
-    if (!rights.allowMessage(own.getName(), target)) {
-      return answerWithoutGroup(sent, sent.getWaitingCount(), Outcome.NOT_EXECUTED);
+    if (view.catalog().group(target) == null
+        && sent.getWaitingList().stream().anyMatch(WaitingMessage::hasKey)) {
+      return catalog.catchUp().thenCompose(current -> forward(sent));
+    }
+    if (!allowsFirst(own, sent)) {
+      return answerWithoutGroup(sent, likeFirst(sent).size(), Outcome.NOT_EXECUTED);
     }
     CatalogGroup known = view.catalog().group(target);
     if (known != null) {
@@ -155,6 +161,38 @@ final class Courier {
             view.catalog().group(target) != null
                 ? CompletableFuture.completedFuture(null)
                 : answerWithoutGroup(sent, sent.getWaitingCount(), Outcome.NO_GROUP));
+  }
+
+  /** A message for a key of the sender's own shards counts as one to the sender. Rule O16. */
+  private boolean allowsFirst(CatalogGroup own, SentMessages sent) {
+    boolean isInternal =
+        sent.getWaiting(0).hasKey()
+            && MessageRoutes.shardsOf(target).equals(MessageRoutes.shardsOf(own.getName()));
+    return rights.allowMessage(own.getName(), isInternal ? own.getName() : target);
+  }
+
+  /** Returns the first messages, which all have a key, or all have none. */
+  private static List<WaitingMessage> likeFirst(SentMessages sent) {
+    return sent.getWaitingList().stream()
+        .takeWhile(message -> message.hasKey() == sent.getWaiting(0).hasKey())
+        .toList();
+  }
+
+  /** The policy is asked later, with the name of each shard. Rule O20. */
+  private CompletableFuture<Void> forward(SentMessages sent) {
+    if (view.catalog().group(target) != null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    FeedStep.Forward step = Forwarding.of(view.catalog(), target).orElse(null);
+    if (step == null) {
+      return answerWithoutGroup(sent, sent.getWaitingCount(), Outcome.NO_GROUP);
+    }
+    if (step.getCount() == 0 && !group.applier().feed().sent().mayForgetRoutes(step.getTarget())) {
+      return CompletableFuture.failedFuture(
+          new NodeException(Status.UNAVAILABLE, "messages to the former shards have no reply yet"));
+    }
+    return GroupCalls.propose(
+        group, Entry.TOMBSTONE, List.of(FeedStep.newBuilder().setForward(step).build()));
   }
 
   /**
@@ -188,10 +226,8 @@ final class Courier {
                     .build());
     int version = requiredVersion(sent, 0);
     MessageCall.Delivery.Builder batch =
-        delivery(own, answered)
-            .setRequiredVersion(version)
-            .setForbidden(!rights.allowMessage(own.getName(), target));
-    for (WaitingMessage message : sent.getWaitingList()) {
+        delivery(own, answered).setRequiredVersion(version).setForbidden(!allowsFirst(own, sent));
+    for (WaitingMessage message : likeFirst(sent)) {
       if ((sender != own.getId() && senderOf(own, message) != sender)
           || requiredVersion(sent, batch.getCommandsCount()) != version) {
         break;
@@ -220,11 +256,7 @@ final class Courier {
 
   /** Returns the version that the waiting message with an index requires. Rule U5. */
   private static int requiredVersion(SentMessages sent, int index) {
-    int version = 0;
-    for (RequiredVersion each : sent.getRequiredList()) {
-      version = each.getFrom() <= sent.getAnswered() + 1 + index ? each.getVersion() : version;
-    }
-    return version;
+    return SentTable.requiredVersion(sent, sent.getAnswered() + 1 + index);
   }
 
   /** Returns the id that a group had when it sent a message. Rule O8. */

@@ -61,7 +61,9 @@ public final class LogCut {
 
   private boolean needsNewerCatalog(FeedStep step) {
     FeedStep.Bind bind = step.getBind();
-    if (step.hasBind()) {
+    if (step.hasForward()) {
+      return isNewerThanCatalog.test(step.getForward().getNewestGroup());
+    } else if (step.hasBind()) {
       return bind.hasTo()
           ? isNewerThanCatalog.test(bind.getTo())
           : present.containsKey(bind.getFrom());

@@ -2,11 +2,13 @@ package io.github.skywalker.testkit.sim.checks;
 
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Effects;
+import io.github.skywalker.api.MessageKeys;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -86,14 +88,30 @@ final class CallEffects implements Effects {
 
   @Override
   public boolean send(String group, byte[] command, int requiredVersion) {
+    return send(
+        ByteString.copyFromUtf8(group),
+        command,
+        node -> node.send(group, command, requiredVersion));
+  }
+
+  @Override
+  public boolean sendToKey(
+      String shards, MessageKeys keys, byte[] command, int requiredVersion, boolean isFromReply) {
+    return send(
+        ByteString.copyFromUtf8(shards + ", key ").concat(ByteString.copyFrom(keys.target())),
+        command,
+        node -> node.sendToKey(shards, keys, command, requiredVersion, isFromReply));
+  }
+
+  private boolean send(ByteString target, byte[] command, Predicate<Effects> onNode) {
     requireCall();
     if (ofNode != null) {
-      refusals.set(sends, !ofNode.send(group, command, requiredVersion));
+      refusals.set(sends, !onNode.test(ofNode));
     }
     if (refusals.get(sends++)) {
       return false;
     }
-    kept.add(new Effect(true, ByteString.copyFromUtf8(group), ByteString.copyFrom(command)));
+    kept.add(new Effect(true, target, ByteString.copyFrom(command)));
     return true;
   }
 

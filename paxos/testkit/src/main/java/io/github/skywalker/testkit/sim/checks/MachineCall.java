@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim.checks;
 
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.MessageKeys;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Validity;
@@ -100,7 +101,11 @@ record MachineCall(
   /** A machine may change the arrays of a reply. */
   private static MessageReply copyOf(MessageReply reply) {
     return new MessageReply(
-        reply.target(), reply.command().clone(), reply.outcome(), reply.output().clone());
+        reply.target(),
+        reply.command().clone(),
+        reply.outcome(),
+        reply.output().clone(),
+        reply.keys().map(MessageKeys::copy));
   }
 
   private List<@Nullable Object> call(
