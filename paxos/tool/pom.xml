@@ -53,6 +53,20 @@
     </dependency>
     <dependency>
       <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-records</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-tables</artifactId>
+    </dependency>
+    <!-- Reads the backups of states on disk. -->
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-rocksdb</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-storage</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
@@ -99,6 +113,18 @@
         <configuration>
           <!-- The shells of the services depend on the plain jar. -->
           <outputFile>${project.build.directory}/skywalker.jar</outputFile>
+          <filters combine.children="append">
+            <!-- The libraries for x86-64 and ARM64 stay. The others would more than double the jar. -->
+            <filter>
+              <artifact>org.rocksdb:rocksdbjni</artifact>
+              <excludes>
+                <exclude>librocksdbjni-linux32*</exclude>
+                <exclude>librocksdbjni-linux-ppc64le*</exclude>
+                <exclude>librocksdbjni-linux-riscv64*</exclude>
+                <exclude>librocksdbjni-linux-s390x*</exclude>
+              </excludes>
+            </filter>
+          </filters>
         </configuration>
       </plugin>
       <plugin>

@@ -7,6 +7,8 @@ module io.github.skywalker.paxos.tool {
   requires ch.qos.logback.classic;
   requires ch.qos.logback.core;
   requires com.google.gson;
+  requires io.github.skywalker.api.records;
+  requires io.github.skywalker.machine.tables;
   requires io.github.skywalker.storage;
   requires io.github.skywalker.storage.disk;
   requires java.net.http;

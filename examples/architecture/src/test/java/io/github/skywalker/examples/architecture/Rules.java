@@ -69,8 +69,8 @@ final class Rules {
                   + NETTY),
           entry(
               "paxos.tool",
-              "api storage storage.disk paxos paxos.admin picocli com.google.gson ch.qos.logback"
-                  + " org.bouncycastle"),
+              "api api.records machine.tables storage storage.disk paxos paxos.admin picocli"
+                  + " com.google.gson ch.qos.logback org.bouncycastle"),
           entry(
               "spring",
               "api api.metrics client coordination paxos paxos.admin org.springframework"

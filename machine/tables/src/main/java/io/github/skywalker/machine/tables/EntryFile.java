@@ -69,10 +69,15 @@ final class EntryFile {
     out.write(bytes);
   }
 
+  /** Whether a checkpoint was written by a machine in memory. */
+  static boolean isIn(Path directory) {
+    return Files.exists(directory.resolve(NAME));
+  }
+
   /** Passes on all entries of a checkpoint. Returns their digest, which it has verified. */
   static Digest read(Path directory, Consumer<Entry> entries) throws IOException {
     Path file = directory.resolve(NAME);
-    if (!Files.exists(file)) {
+    if (!isIn(directory)) {
       throw new IOException(
           "The checkpoint "
               + directory

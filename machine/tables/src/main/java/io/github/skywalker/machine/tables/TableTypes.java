@@ -20,20 +20,22 @@ abstract class TableTypes implements MachineTypes, StoredEntries {
 
   @Override
   public void scan(byte[] from, byte[] to, BiPredicate<byte[], byte[]> reader) {
-    var _ =
-        read(stored -> {
-          Store store = new VisibleEntries(stored);
-          for (byte[] next = from; Layout.isBefore(next, to); ) {
-            Store.Page page = store.page(next, to, false, PAGE_ENTRIES);
-            for (Entry entry : page.entries()) {
-              if (!reader.test(entry.key(), entry.value())) {
-                return false;
-              }
-            }
-            next = page.isLast() ? to : Layout.after(page.entries().getLast().key());
-          }
-          return true;
-        });
+    var _ = read(store -> scan(store, from, to, reader));
+  }
+
+  /** Passes on the entries that a query would see. Returns whether the reader has taken all. */
+  static boolean scan(Store stored, byte[] from, byte[] to, BiPredicate<byte[], byte[]> reader) {
+    Store store = new VisibleEntries(stored);
+    for (byte[] next = from; Layout.isBefore(next, to); ) {
+      Store.Page page = store.page(next, to, false, PAGE_ENTRIES);
+      for (Entry entry : page.entries()) {
+        if (!reader.test(entry.key(), entry.value())) {
+          return false;
+        }
+      }
+      next = page.isLast() ? to : Layout.after(page.entries().getLast().key());
+    }
+    return true;
   }
 
   @Override

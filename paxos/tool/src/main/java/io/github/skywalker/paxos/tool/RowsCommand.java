@@ -2,7 +2,11 @@ package io.github.skywalker.paxos.tool;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.github.skywalker.paxos.admin.data.Arguments;
 import io.github.skywalker.paxos.admin.data.Json;
+import io.github.skywalker.paxos.admin.data.RowsOperation;
+import io.github.skywalker.paxos.admin.data.States;
+import io.github.skywalker.paxos.admin.data.Target;
 import io.github.skywalker.paxos.operations.TextTable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -23,12 +27,10 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  skywalker rows bank --key tenant-7",
-      "  skywalker rows bank accounts tenant-7 --starts-with An"
+      "  skywalker rows bank accounts tenant-7 --starts-with An",
+      "  skywalker rows bank --key tenant-7 --backup monday"
     })
-final class RowsCommand extends DataCommand {
-  @Parameters(index = "0", paramLabel = "NAME", description = "a group, or the name of shards")
-  private String name = "";
-
+final class RowsCommand extends StateCommand {
   @Parameters(
       index = "1",
       arity = "0..1",
@@ -64,16 +66,20 @@ final class RowsCommand extends DataCommand {
   private @Nullable String after;
 
   @Override
-  int run() throws IOException {
+  JsonObject read(States states, Target target, Arguments given) {
+    return RowsOperation.read(states, target, given);
+  }
+
+  @Override
+  int run(Source source) throws IOException {
     Map<String, List<String>> request = new HashMap<>();
-    request.put("name", List.of(name));
     request.put("table", listOf(table));
     request.put("key", listOf(key));
     request.put("field", fields);
     request.put("startsWith", listOf(start));
     request.put("limit", List.of(Integer.toString(limit)));
     request.put("after", listOf(after));
-    JsonObject page = ask("rows", request);
+    JsonObject page = source.read(request);
     String text = text(page);
     for (JsonObject row : Json.objects(page, "rows")) {
       for (String field : List.of("key", "value")) {
@@ -82,6 +88,7 @@ final class RowsCommand extends DataCommand {
         }
       }
     }
+    page.addProperty("ok", true);
     print(page, text);
     if (page.has("note")) {
       note(Json.text(page, "note"));

@@ -2,16 +2,17 @@ package io.github.skywalker.paxos.tool;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.github.skywalker.paxos.admin.data.Arguments;
 import io.github.skywalker.paxos.admin.data.Json;
+import io.github.skywalker.paxos.admin.data.States;
 import io.github.skywalker.paxos.admin.data.TablesOperation;
+import io.github.skywalker.paxos.admin.data.Target;
 import io.github.skywalker.paxos.operations.TextTable;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
 
 /** The command {@code tables}. */
 @Command(
@@ -22,21 +23,23 @@ import picocli.CommandLine.Parameters;
           + " bytes. Needs the token.",
       "It reads all rows in short steps, while commands continue."
     })
-final class TablesCommand extends DataCommand {
-  @Parameters(paramLabel = "NAME", description = "a group, or the name of shards")
-  private String name = "";
+final class TablesCommand extends StateCommand {
+  @Override
+  JsonObject read(States states, Target target, Arguments given) {
+    return TablesOperation.read(states, target, given);
+  }
 
   @Override
-  int run() throws IOException {
+  int run(Source source) throws IOException {
     JsonArray tables = new JsonArray();
     List<String> missing = new ArrayList<>();
-    Map<String, String> request = new HashMap<>(Map.of("name", name));
+    Map<String, List<String>> request = Map.of();
     JsonObject part;
     do {
-      part = ask("tables", request);
+      part = source.read(request);
       TablesOperation.add(tables, part);
       missing.addAll(Json.texts(part, "missing"));
-      request.put("after", Json.text(part, "next"));
+      request = Map.of("after", List.of(Json.text(part, "next")));
       if (part.has("next")) {
         long rows =
             tables.asList().stream()

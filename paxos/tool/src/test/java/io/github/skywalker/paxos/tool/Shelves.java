@@ -19,9 +19,12 @@ class Shelves extends TableMachine {
 
   record Fill(String tenant, int books) implements Command<Void> {}
 
+  record Clear(String tenant) implements Command<Void> {}
+
   record Has(String tenant, String title) implements Query<Boolean> {}
 
-  static final Service SERVICE = Service.of(Put.class, Fill.class, Has.class).withKey("tenant");
+  static final Service SERVICE =
+      Service.of(Put.class, Fill.class, Clear.class, Has.class).withKey("tenant");
 
   final Table<Place, Book> books = table("books", Place.class, Book.class);
   final Timers<String> audits = timers("audits", String.class, _ -> {});
@@ -30,6 +33,7 @@ class Shelves extends TableMachine {
     super(SERVICE);
     onVoidCommand(Put.class, this::put);
     onVoidCommand(Fill.class, this::fill);
+    onVoidCommand(Clear.class, clear -> books.prefix(clear.tenant()).delete());
     onQuery(Has.class, has -> books.contains(new Place(has.tenant(), has.title())));
   }
 

@@ -44,7 +44,7 @@ public record StateReads(String types, StoredEntries entries) {
   }
 
   /** Returns the schema of a description with tables. */
-  static Optional<Schema> schemaOf(String types) {
+  public static Optional<Schema> schemaOf(String types) {
     return Optional.of(types)
         .filter(StateReads::isOfRecords)
         .map(Schema::parse)

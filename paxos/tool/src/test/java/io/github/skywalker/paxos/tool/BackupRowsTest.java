@@ -1,0 +1,97 @@
+package io.github.skywalker.paxos.tool;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.GroupType;
+import io.github.skywalker.api.records.ServiceShards;
+import io.github.skywalker.machine.rocksdb.RocksEngine;
+import io.github.skywalker.machine.rocksdb.RocksGroupType;
+import io.github.skywalker.machine.tables.RocksTableMachine;
+import io.github.skywalker.paxos.ManagedCluster;
+import io.github.skywalker.paxos.admin.AdminOptions;
+import io.github.skywalker.paxos.admin.AdminServer;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("extended")
+@Tag("real-time")
+class BackupRowsTest {
+  private static final String TOKEN = "0123456789abcdef";
+  private static final List<String> COMMANDS =
+      List.of("tables shop", "rows shop --key ann", "rows shop --key bob --json", "rows shop");
+
+  @TempDir private Path directory;
+
+  private static String run(int code, String line) {
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text);
+    int result = Main.program(null).setOut(out).setErr(out).execute(line.split(" "));
+    assertEquals(code, result, text::toString);
+    return text.toString();
+  }
+
+  private static List<String> filesOf(Path backup) throws IOException {
+    try (Stream<Path> all = Files.walk(backup)) {
+      return all.map(file -> file + " " + file.toFile().lastModified()).sorted().toList();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBackupShowsWhatItsClusterHasShown(boolean isOnDisk) throws Exception {
+    Path backup = directory.resolve("monday");
+    List<String> expected;
+    try (RocksEngine engine = RocksEngine.builder().build();
+        ManagedCluster cluster = new ManagedCluster(directory, 1)) {
+      GroupType type =
+          isOnDisk
+              ? RocksGroupType.of(
+                  engine, directory.resolve("rocks"), db -> new RocksTableMachine(db, Shelves::new))
+              : group -> group.machine(Shelves::new);
+      cluster.managedOptions = managed -> managed.groupType("shelves", type);
+      cluster.startFirst(1).node(0).shards("shop").create("shelves", 4, 1).join();
+      ServiceShards shelves = Shelves.SERVICE.on(cluster.node(0).shards("shop"));
+      shelves.call(new Shelves.Put("ann", "Emma", Long.MAX_VALUE, "é")).join();
+      shelves.call(new Shelves.Fill("eve", 3000)).join();
+      shelves.call(new Shelves.Fill("bob", 50_000)).join();
+      shelves.call(new Shelves.Clear("bob")).join(); // Its rows are deleted in the background.
+      shelves.call(new Shelves.Fill("bob", 2)).join();
+      try (AdminServer server =
+          AdminServer.start(cluster.node(0), AdminOptions.onLoopback(0).withToken(TOKEN))) {
+        String access =
+            " --admin=127.0.0.1:%s --admin-token-file=%s"
+                .formatted(
+                    server.address().getPort(), Files.writeString(directory.resolve("t"), TOKEN));
+        expected = COMMANDS.stream().map(line -> run(0, line + access)).toList();
+        run(0, "backup --to " + backup + access);
+      }
+    }
+    assertTrue(expected.getFirst().matches("(?s).*books +table +3003 .*"), expected::toString);
+    List<String> files = filesOf(backup);
+    assertEquals(
+        expected, COMMANDS.stream().map(line -> run(0, line + " --backup " + backup)).toList());
+    assertEquals(files, filesOf(backup));
+
+    assertTrue(run(2, "rows shp --backup " + backup).contains("shop/shard-0-of-4"));
+    assertTrue(run(1, "rows shop --backup " + directory).contains("it is not a backup"));
+    try (Stream<Path> all = Files.walk(backup)) {
+      for (Path file : all.filter(each -> each.toString().matches(".*(tables|sst)")).toList()) {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length / 2] ^= 1;
+        Files.delete(file);
+        Files.write(file, bytes);
+      }
+    }
+    assertTrue(run(1, "rows shop --key eve --backup " + backup).contains("is damaged"));
+  }
+}
