@@ -23,5 +23,6 @@ module io.github.skywalker.paxos.admin {
       io.github.skywalker.paxos.tool;
 
   provides io.github.skywalker.api.NodeExtension with
+      io.github.skywalker.paxos.admin.data.LoadExtension,
       io.github.skywalker.paxos.admin.data.StateExtension;
 }

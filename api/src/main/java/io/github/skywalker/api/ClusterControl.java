@@ -405,6 +405,13 @@ public interface ClusterControl {
   CompletableFuture<String> backupStamp();
 
   /**
+   * Tells a listener of the commands and queries that this node serves from now on.
+   *
+   * @return removes the listener
+   */
+  Runnable listen(RequestListener listener);
+
+  /**
    * Selects some groups of a node, because there can be thousands. Groups with a problem come
    * first, then the others by {@linkplain Layout#NAME_ORDER name}, or by id if they are static.
    *

@@ -24,6 +24,14 @@ public interface MachineTypes {
   }
 
   /**
+   * The type and the key of a request, for statistics.
+   *
+   * @param type one of a fixed number of names
+   * @param key the key of the shards as a text of at most 100 characters
+   */
+  record Label(String type, Optional<String> key) {}
+
+  /**
    * Describes the types that the machine uses in a version of its group, without later additions
    * and changes. Equal types must give equal texts, on each JDK. Thread: any.
    */
@@ -47,6 +55,14 @@ public interface MachineTypes {
    */
   default Checked checkState(byte[] position) {
     return Checked.NOTHING;
+  }
+
+  /**
+   * Returns the label of a command or a query, which may be invalid. It must not throw, or change
+   * the array. Default: empty. Thread: any.
+   */
+  default Optional<Label> labelOf(boolean isQuery, byte[] request) {
+    return Optional.empty();
   }
 
   /**

@@ -5,7 +5,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The part of an optional module that runs in each node. A node creates one instance of each class
  * that {@link java.util.ServiceLoader} finds. Other nodes reach it with {@link
- * NodeControl#callExtension}; clients cannot.
+ * NodeControl#callExtension}; clients cannot. An extension that is also a {@link RequestListener}
+ * listens from the start of its node.
  *
  * <p>Thread: any. No method may block.
  */

@@ -122,7 +122,7 @@ record MachinePass(
       if (notes != null) {
         notes.executing(executions, position -> owners.applyAsLong(indexes[position]));
       }
-      call(machine, executions, indexes, outputs, entries, recent);
+      call(machine, executions, indexes, outputs, commands, recent);
     }
     if (!requested.isEmpty()) {
       remember(requested, commands, outputs, isNew, recent);
@@ -193,9 +193,13 @@ record MachinePass(
       List<Execution> executions,
       int[] indexes,
       @Nullable Object[] outputs,
-      List<Entry> entries,
+      Commands commands,
       @Nullable RecentOutputs recent)
       throws MachineFailedException {
+    List<Entry> entries = commands.headers();
+    RequestMeter meter = machines.source().meter();
+    RequestMeter.Call measured =
+        meter == null ? null : meter.begin(group, machine, commands, indexes, executions.size());
     @Nullable Object[] results;
     try {
       results =
@@ -206,6 +210,9 @@ record MachinePass(
                   instance,
                   executions,
                   (position, output) -> {
+                    if (measured != null) {
+                      measured.executed(position, output);
+                    }
                     RequestId request =
                         recent == null ? null : entries.get(indexes[position]).request();
                     if (recent != null && request != null) {
@@ -218,6 +225,9 @@ record MachinePass(
     }
     for (int position = 0; position < results.length; position++) {
       outputs[indexes[position]] = results[position];
+    }
+    if (measured != null) {
+      measured.end();
     }
   }
 

@@ -4,6 +4,7 @@ import io.github.skywalker.api.MachineSupplier;
 import io.github.skywalker.api.StateMachine;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Provides the machines of one replica, and learns of their use. Thread: any. */
 public interface MachineSource {
@@ -33,6 +34,11 @@ public interface MachineSource {
   /** Returns {@code GroupOptions.historyTime} in milliseconds. */
   default long historyMillis() {
     return 0;
+  }
+
+  /** Returns the meter of the node; null outside a node. */
+  default @Nullable RequestMeter meter() {
+    return null;
   }
 
   /** Returns the supplier of a machine, if it has one. */

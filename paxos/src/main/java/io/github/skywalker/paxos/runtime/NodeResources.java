@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.runtime;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.machine.RequestMeter;
 import io.github.skywalker.machine.StoredResults;
 import io.github.skywalker.machine.feed.BlockCache;
 import io.github.skywalker.machine.space.MachineShare;
@@ -80,7 +81,10 @@ public record NodeResources(
           isInMemory ? new MachineShare() : world.machineShare(options.dataDirectory()),
           new StoredResults(storage.requestIds(), storage.recentOutputs(), storage.history()),
           new BlockCache(),
-          new OpenMachines(options, labels));
+          new OpenMachines(
+              options,
+              labels,
+              new RequestMeter(options.self().nodeId(), storage.boot(), world.clock(), labels)));
     } catch (IOException | RuntimeException | Error failed) {
       if (address != null) {
         address.close();

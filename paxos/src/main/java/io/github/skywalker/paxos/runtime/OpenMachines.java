@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.runtime;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.machine.RequestMeter;
 import io.github.skywalker.util.Labels;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,13 +17,17 @@ public final class OpenMachines {
   /** By the options of each replica, which are compared by identity. Guarded by this object. */
   private final Map<GroupOptions, ReplicaMachines> replicas = new LinkedHashMap<>();
 
+  /** Measures the requests of all these machines. */
+  public final RequestMeter meter;
+
   private final Labels labels;
   private final SharedStates sharing = new SharedStates();
 
   /** Equal for all starts of a node with the same data directory. */
   private final Object node;
 
-  OpenMachines(NodeOptions options, Labels labels) {
+  OpenMachines(NodeOptions options, Labels labels, RequestMeter meter) {
+    this.meter = meter;
     this.node =
         options.storage() == NodeOptions.Storage.MEMORY
             ? new Object()
@@ -46,7 +51,8 @@ public final class OpenMachines {
                 new MachineLife(options.id(), options.machines(), () -> forget(options), labels),
                 node,
                 sharing,
-                labels));
+                labels,
+                meter));
   }
 
   private synchronized void forget(GroupOptions options) {

@@ -9,6 +9,7 @@ import io.github.skywalker.api.MachineSupplier;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.MachineSource;
+import io.github.skywalker.machine.RequestMeter;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.SmallLists;
@@ -64,6 +65,7 @@ public final class ReplicaMachines implements MachineSource {
   private final Object node;
   private final SharedStates sharing;
   private final Labels labels;
+  private final RequestMeter meter;
 
   /** In the order of the options. Guarded by this object. */
   private List<StateMachine> present;
@@ -78,7 +80,13 @@ public final class ReplicaMachines implements MachineSource {
   private volatile SharedStates.@Nullable Runner runner;
 
   ReplicaMachines(
-      GroupOptions options, MachineLife life, Object node, SharedStates sharing, Labels labels) {
+      GroupOptions options,
+      MachineLife life,
+      Object node,
+      SharedStates sharing,
+      Labels labels,
+      RequestMeter meter) {
+    this.meter = meter;
     this.options = options;
     this.life = life;
     this.node = node;
@@ -98,6 +106,11 @@ public final class ReplicaMachines implements MachineSource {
         .filter(each -> options.supplierOf(each.machineId()).isEmpty() && !each.storesOwnState())
         .filter(each -> each.machineScope() == MachineScope.REPLICA)
         .filter(_ -> options.id() != Catalog.GROUP && !NoMachine.isIn(options));
+  }
+
+  @Override
+  public RequestMeter meter() {
+    return meter;
   }
 
   @Override

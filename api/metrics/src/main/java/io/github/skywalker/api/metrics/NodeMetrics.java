@@ -124,6 +124,9 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
       for (DurationMeter duration : meters.durations()) {
         removals.addAll(duration.register(registry, node, tags));
       }
+      RequestMeters requests = new RequestMeters(registry, tags);
+      removals.add(node.control().listen(requests));
+      removals.add(requests::remove);
     }
   }
 

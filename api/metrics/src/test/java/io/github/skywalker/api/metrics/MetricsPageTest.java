@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.MachineTypes.Label;
+import io.github.skywalker.api.RequestListener.Served;
 import io.github.skywalker.util.Version;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.file.Files;
@@ -12,6 +15,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -53,6 +57,9 @@ final class MetricsPageTest {
           .withConsumers(List.of("index"))
           .withGroups(List.of(0))
           .bindTo(registry);
+      // This timer exists from the first request of its type on.
+      Optional<Label> label = Optional.of(new Label("Add", Optional.empty()));
+      new RequestMeters(registry, Tags.empty()).served(new Served("0", false, label, 1, 0, 1));
       metrics = Exposition.of(registry);
     }
     page = Files.readString(PAGE);
@@ -115,9 +122,9 @@ final class MetricsPageTest {
           assertFalse(name.matches(".*_(ms|millis|milliseconds|kb|kib|mb|mib|percent)"), name);
           assertEquals(
               name.contains("_duration") || name.contains("_timestamp"),
-              name.endsWith("_seconds"),
+              name.matches(".*_seconds(_max)?"),
               "unit of " + name);
-          assertEquals(type.equals("histogram"), name.contains("_duration"), name);
+          assertEquals(type.equals("histogram"), name.matches(".*_duration_seconds"), name);
           assertFalse(metrics.help().getOrDefault(name, "").isBlank(), "help of " + name);
         });
   }

@@ -139,6 +139,15 @@ final class ValuesTest {
             type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> result));
   }
 
+  private static Object control() {
+    Runnable removal = () -> {};
+    return Proxy.newProxyInstance(
+        Node.class.getClassLoader(),
+        new Class<?>[] {ClusterControl.class},
+        (proxy, method, arguments) ->
+            method.getName().equals("listen") ? removal : returning(Catalog.class, layout()));
+  }
+
   private static Node node() {
     return (Node)
         Proxy.newProxyInstance(
@@ -148,8 +157,7 @@ final class ValuesTest {
                 switch (method.getName()) {
                   case "self" -> new Member(7, "127.0.0.1", 1);
                   case "statistics" -> STATISTICS;
-                  case "control" ->
-                      returning(ClusterControl.class, returning(Catalog.class, layout()));
+                  case "control" -> control();
                   default -> throw new UnsupportedOperationException(method.getName());
                 });
   }

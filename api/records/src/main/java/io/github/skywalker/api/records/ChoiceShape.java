@@ -32,6 +32,11 @@ final class ChoiceShape implements Shape {
     return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
   }
 
+  /** Returns the member with a stored name; null if there is none. */
+  @Nullable Part partNamed(String name) {
+    return byName.get(name);
+  }
+
   /** Returns the member of a class. */
   Part partOf(Class<?> type) {
     Part member = byClass.get(type);

@@ -1,5 +1,6 @@
 package io.github.skywalker.api.records;
 
+import io.github.skywalker.api.MachineTypes;
 import io.github.skywalker.api.NoOutputException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -119,6 +120,27 @@ final class Requests<T> {
 
   String nameOf(Class<?> request) {
     return choice.partOf(request).name();
+  }
+
+  /** Returns the label of encoded bytes; empty if they do not begin like a declared request. */
+  Optional<MachineTypes.Label> labelOf(byte[] encoded, Map<String, KeyPath> paths) {
+    try {
+      CborReader in = new CborReader(encoded, 0, encoded.length);
+      Shape.Part request = in.beginFields() == 1 ? choice.partNamed(in.text()) : null;
+      if (request == null) {
+        return Optional.empty();
+      }
+      Optional<String> key =
+          Optional.ofNullable(paths.get(request.name()))
+              .map(path -> path.type().wordOf(path.keyOf(in)))
+              .map(word ->
+                  word.length() <= 100
+                      ? word
+                      : word.substring(0, word.offsetByCodePoints(0, 48)) + "...");
+      return Optional.of(new MachineTypes.Label(request.name(), key));
+    } catch (Mismatch refusedByTheMachine) {
+      return Optional.empty();
+    }
   }
 
   /** Returns the version that has added the request with a stored name. */

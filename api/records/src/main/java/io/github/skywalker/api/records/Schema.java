@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
  */
 public final class Schema {
   private static final Pattern KEY = Pattern.compile("key of ((?:table|timers) \"(.+)\")");
+  private static final Pattern INDEX = Pattern.compile("key of (unique )?index \"(.+)\"");
 
   /**
    * A command or a query.
@@ -43,6 +44,15 @@ public final class Schema {
    */
   public record Table(String name, DataType key, Optional<DataType> row, int since, int until) {}
 
+  /**
+   * An index of a table.
+   *
+   * @param name the names of the table and of the index, with a slash between them
+   * @param value the type by which it finds rows
+   * @param until the version that has removed it; 0 if none has
+   */
+  public record Index(String name, DataType value, boolean isUnique, int until) {}
+
   private final int version;
   private final DataType command;
   private final DataType query;
@@ -51,6 +61,7 @@ public final class Schema {
   private final SortedMap<String, Request> queries;
   private final Optional<DataType> event;
   private final List<Table> tables;
+  private final List<Index> indexes;
 
   private Schema(Description description) {
     DescribedTypes types = new DescribedTypes(description);
@@ -75,6 +86,17 @@ public final class Schema {
       }
     });
     tables = List.copyOf(found);
+    indexes =
+        description.lines.keySet().stream()
+            .map(INDEX::matcher)
+            .filter(Matcher::matches)
+            .map(index ->
+                new Index(
+                    index.group(2),
+                    types.get(index.group()),
+                    index.group(1) != null,
+                    Math.toIntExact(requireNonNull(description.lines.get(index.group())).until())))
+            .toList();
   }
 
   private static SortedMap<String, Request> requests(
@@ -130,6 +152,11 @@ public final class Schema {
   /** Returns the type of the events; empty if the service declares none. */
   public Optional<DataType> event() {
     return event;
+  }
+
+  /** Returns the indexes of all tables. */
+  public List<Index> indexes() {
+    return indexes;
   }
 
   /** Returns the tables and then the timers, each in the order of their names. */

@@ -44,7 +44,7 @@ public final class Service {
   private final Map<String, Table> tables;
   private final @Nullable RecordCodec<?> events;
   private final int version;
-  private final ServiceTypes types = new ServiceTypes(this::description);
+  private final ServiceTypes types = new ServiceTypes(this::description, this::labelOf);
 
   /** The last result of {@link #withTable}, which the machines of thousands of groups share. */
   private volatile @Nullable Extension lastExtension;
@@ -373,6 +373,12 @@ public final class Service {
   /** Returns the types, for a machine that does not use {@link #codecs}. These have them too. */
   public MachineTypes types() {
     return types;
+  }
+
+  private Optional<MachineTypes.Label> labelOf(boolean isQuery, byte[] request) {
+    return isQuery
+        ? queries.labelOf(request, key.map(own -> own.queries).orElse(Map.of()))
+        : commands.labelOf(request, key.map(own -> own.commands).orElse(Map.of()));
   }
 
   private Description description(long inVersion) {

@@ -2,6 +2,8 @@ package io.github.skywalker.api.records;
 
 import io.github.skywalker.api.MachineTypes;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -15,12 +17,20 @@ final class ServiceTypes implements MachineTypes {
   private record Compared(String description, List<String> conflicts) {}
 
   private final LongFunction<Description> inVersion;
+  private final BiFunction<Boolean, byte[], Optional<Label>> labels;
 
   private volatile @Nullable Described described;
   private volatile @Nullable Compared compared;
 
-  ServiceTypes(LongFunction<Description> inVersion) {
+  ServiceTypes(
+      LongFunction<Description> inVersion, BiFunction<Boolean, byte[], Optional<Label>> labels) {
+    this.labels = labels;
     this.inVersion = inVersion;
+  }
+
+  @Override
+  public Optional<Label> labelOf(boolean isQuery, byte[] request) {
+    return labels.apply(isQuery, request);
   }
 
   @Override

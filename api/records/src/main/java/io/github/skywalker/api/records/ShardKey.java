@@ -3,6 +3,7 @@ package io.github.skywalker.api.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.Shard;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,11 @@ public final class ShardKey {
         case INTEGER -> Long.valueOf(new String(key, UTF_8));
         case UUID -> java.util.UUID.fromString(new String(key, UTF_8));
       };
+    }
+
+    /** Returns a key as a text. That of a {@code byte[]} is in Base64. */
+    public String wordOf(byte[] key) {
+      return this == BYTES ? Base64.getEncoder().encodeToString(key) : new String(key, UTF_8);
     }
 
     /** Returns the name of the type in Java, or "integer". */

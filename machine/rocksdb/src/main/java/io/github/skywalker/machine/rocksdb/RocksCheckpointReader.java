@@ -36,7 +36,11 @@ public final class RocksCheckpointReader implements KeyValueReader, Closeable {
   /** Opens the directory of a machine in a checkpoint. */
   public static RocksCheckpointReader open(Path directory) throws IOException {
     NativeLibrary.load(null);
-    NativePath path = NativePath.of(directory);
+    Path files = FileSnapshot.filesIn(directory);
+    if (files == null) {
+      throw new IOException(directory + " has no state that the library has written");
+    }
+    NativePath path = NativePath.of(files);
     Options options = new Options().setMaxOpenFiles(256);
     try {
       return new RocksCheckpointReader(

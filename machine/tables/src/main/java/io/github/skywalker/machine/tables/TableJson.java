@@ -47,6 +47,16 @@ public final class TableJson {
     return firstFields(table, words).toBytes();
   }
 
+  /**
+   * Returns the starts of the stored entries of an index: the usual one, and that of the entries
+   * for converted keys. Each range ends like that of {@link #prefix}.
+   */
+  public static List<byte[]> prefixes(Schema.Index index) {
+    byte[] converted = Layout.prefixOfIndex(index.name());
+    converted[converted.length - 1] = '@';
+    return List.of(Layout.prefixOfIndex(index.name()), converted);
+  }
+
   /** Like {@link #prefix}, for the keys whose next field is a text with a given start. */
   public static byte[] textPrefix(Schema.Table table, List<String> words, String start) {
     KeyWriter out = firstFields(table, words);

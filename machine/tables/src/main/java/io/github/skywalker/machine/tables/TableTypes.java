@@ -39,6 +39,11 @@ abstract class TableTypes implements MachineTypes, StoredEntries {
   }
 
   @Override
+  public Optional<Label> labelOf(boolean isQuery, byte[] request) {
+    return rows.declared().service().types().labelOf(isQuery, request);
+  }
+
+  @Override
   public String describe(int version) {
     return rows.declared().service().types().describe(version);
   }

@@ -84,6 +84,7 @@ public final class AdminServer implements AutoCloseable {
       RequestGuard guard = new RequestGuard(options, node.self().host());
       ClusterWatch watch = new ClusterWatch(node, options.token() != null, loop.next());
       Routes routes = new Routes(node, guard, new Tokens(options), watch);
+      var _ = loop.terminationFuture().addListener(_ -> routes.close());
       var bound =
           new ServerBootstrap()
               .group(loop)

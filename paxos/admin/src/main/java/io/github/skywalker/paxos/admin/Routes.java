@@ -86,6 +86,7 @@ final class Routes {
   private final OperationRoutes operations;
   private final BackupRoutes backups;
   private final EventRoute events;
+  private final NodeMetrics ofNode;
   private final PrometheusMeterRegistry metrics =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
@@ -118,7 +119,13 @@ final class Routes {
             file("holders.js", "text/javascript; charset=utf-8"),
             "/icon.svg",
             file("icon.svg", "image/svg+xml"));
-    new NodeMetrics(node).bindTo(metrics);
+    this.ofNode = new NodeMetrics(node);
+    ofNode.bindTo(metrics);
+  }
+
+  /** Stops to count the requests of the node. Thread: any. */
+  void close() {
+    ofNode.close();
   }
 
   private static Response file(String name, String type) throws IOException {

@@ -7,6 +7,7 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Captures;
+import io.github.skywalker.machine.RequestMeter;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.util.ExceptionText;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Passes questions to the machines of one group. It copies the answers, because a machine may use
@@ -34,9 +36,18 @@ record MachineQueries(GroupContext context, Applier applier) {
   private DeferredRead<byte[]> ask(QueryMachine machine, byte[] question) {
     Optional<CapturedQuery> captured = call(() -> applier.captures().query(machine, question));
     if (captured.isEmpty()) {
-      return new DeferredRead<>(() -> call(() -> machine.query(question)).clone(), null);
+      return new DeferredRead<>(
+          measured(machine, question, () -> call(() -> machine.query(question)).clone()), null);
     }
-    return new DeferredRead<>(() -> answerOf(captured.get()), captured.get()::close);
+    return new DeferredRead<>(
+        measured(machine, question, () -> answerOf(captured.get())), captured.get()::close);
+  }
+
+  private Supplier<byte[]> measured(QueryMachine machine, byte[] question, Supplier<byte[]> query) {
+    RequestMeter meter = applier.machines().source().meter();
+    return meter == null
+        ? query
+        : () -> meter.answer(context.options().id(), machine, question, query);
   }
 
   private byte[] answerOf(CapturedQuery captured) {

@@ -2,6 +2,8 @@ package io.github.skywalker.paxos.node.calls;
 
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeExtension;
+import io.github.skywalker.api.RequestListener;
+import io.github.skywalker.machine.RequestMeter;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +22,14 @@ final class Extensions {
       ServiceLoader.load(NodeExtension.class, NodeExtension.class.getClassLoader()).stream()
           .map(ServiceLoader.Provider::get)
           .toList();
+
+  Extensions(RequestMeter meter) {
+    for (NodeExtension each : all) {
+      if (each instanceof RequestListener listener) {
+        var _ = meter.listen(listener);
+      }
+    }
+  }
 
   CompletableFuture<byte[]> call(Node node, String name, byte[] request) {
     return all.stream()

@@ -10,6 +10,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeControl;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.machine.RequestMeter;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.ReconfigurableGroup;
 import io.github.skywalker.paxos.group.checkpoint.BackupCheckpoints;
@@ -57,7 +58,8 @@ public final class LocalControl implements NodeControl, BackupCheckpoints {
   final ImportSteps imports;
   private final GroupRegistry groups;
   private final @Nullable ManagedNode managed;
-  private final Extensions extensions = new Extensions();
+  final RequestMeter meter;
+  private final Extensions extensions;
 
   public LocalControl(
       Node node,
@@ -75,6 +77,8 @@ public final class LocalControl implements NodeControl, BackupCheckpoints {
     this.bulkChange =
         new BulkMembershipChange(
             resources.nodeId(), loops.slowTasks(), resources.clock(), loops.callbacks());
+    this.meter = resources.machines().meter;
+    this.extensions = new Extensions(meter);
     this.groups = groups.registry;
     this.imports =
         new ImportSteps(resources, groups.registry, managed == null ? null : managed.imports());

@@ -23,6 +23,7 @@ import io.github.skywalker.api.NodeControl;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.NodeReport;
+import io.github.skywalker.api.RequestListener;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StopCheck;
 import io.github.skywalker.machine.history.HistoryFiles;
@@ -133,6 +134,11 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
     this.loop = clock.loop();
     this.channel = new ControlChannel(peers, clock, resources.storage().boot());
     this.imports = new ImportRelay(self, local.imports, channel, peers.calls);
+  }
+
+  @Override
+  public Runnable listen(RequestListener listener) {
+    return local.meter.listen(listener);
   }
 
   @Override

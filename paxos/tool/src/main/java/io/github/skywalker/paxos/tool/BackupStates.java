@@ -2,9 +2,12 @@ package io.github.skywalker.paxos.tool;
 
 import com.google.gson.JsonObject;
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.tables.SavedTables;
 import io.github.skywalker.machine.tables.StoredEntries;
+import io.github.skywalker.machine.tables.StoredKeys;
+import io.github.skywalker.paxos.admin.data.Keys;
 import io.github.skywalker.paxos.admin.data.StateReads;
 import io.github.skywalker.paxos.admin.data.States;
 import io.github.skywalker.paxos.admin.data.Target;
@@ -86,8 +89,23 @@ final class BackupStates implements States, Closeable {
                   + ". If its machine has tables, pass the text of service().describe() with"
                   + " --types FILE.");
     }
-    StoredEntries entries = (from, to, reader) -> tables().ifPresent(t -> t.scan(from, to, reader));
+    // After a split, a shard stores the keys of its sibling until it has deleted them.
+    Optional<Shard> shard = Keys.declaredIn(types.get()).flatMap(_ -> Shard.ofGroup(group.name()));
+    StoredEntries entries =
+        (from, to, reader) ->
+            tables()
+                .ifPresent(saved ->
+                    saved.scan(
+                        from,
+                        to,
+                        (key, value) -> isForeign(key, shard) || reader.test(key, value)));
     return new StateReads(types.get(), entries);
+  }
+
+  private static boolean isForeign(byte[] stored, Optional<Shard> shard) {
+    return shard
+        .filter(own -> Shard.indexOf(StoredKeys.keyOf(stored), own.count()) != own.index())
+        .isPresent();
   }
 
   private void open(Target.Group group) throws IOException {

@@ -83,6 +83,7 @@ public final class Main {
     program
         .addSubcommand(new TablesCommand())
         .addSubcommand(new RowsCommand())
+        .addSubcommand(new TopCommand())
         .addSubcommand(new WatchCommand())
         .addSubcommand(new LeadersCommand())
         .addSubcommand(new ImportCommand())

@@ -63,7 +63,7 @@ class BackupRowsTest {
       ServiceShards shelves = Shelves.SERVICE.on(cluster.node(0).shards("shop"));
       shelves.call(new Shelves.Put("ann", "Emma", Long.MAX_VALUE, "é")).join();
       shelves.call(new Shelves.Fill("eve", 3000)).join();
-      shelves.call(new Shelves.Fill("bob", 50_000)).join();
+      shelves.call(new Shelves.Fill("bob", 20_000)).join();
       shelves.call(new Shelves.Clear("bob")).join(); // Its rows are deleted in the background.
       shelves.call(new Shelves.Fill("bob", 2)).join();
       try (AdminServer server =

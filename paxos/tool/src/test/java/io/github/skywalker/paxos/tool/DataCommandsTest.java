@@ -11,11 +11,13 @@ import ch.qos.logback.core.read.ListAppender;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.github.skywalker.api.Shard;
+import io.github.skywalker.api.metrics.NodeMetrics;
 import io.github.skywalker.api.records.ServiceShards;
 import io.github.skywalker.paxos.ManagedCluster;
 import io.github.skywalker.paxos.admin.AdminOptions;
 import io.github.skywalker.paxos.admin.AdminServer;
 import io.github.skywalker.paxos.admin.data.Json;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -23,6 +25,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -102,8 +107,9 @@ class DataCommandsTest {
     String text = run(0, "tables shop");
     assertHas(text, "books table 5010 ");
     assertHas(text, "{tenant: String, title: String} -> {copies: long, note: String}");
+    assertHas(text, "books/by-copies index 5010 ");
     assertHas(text, "audits timers 2 ");
-    long bytes = Json.objects(json("tables shop"), "tables").getFirst().get("bytes").getAsLong();
+    long bytes = Json.objects(json("tables shop"), "tables").get(1).get("bytes").getAsLong();
     assertTrue(bytes > 600_000 && bytes < 700_000, () -> "" + bytes);
   }
 
@@ -146,10 +152,55 @@ class DataCommandsTest {
   }
 
   @Test
+  void topFindsTheKeyThatCausesALoadAndCountsEachRequestOnce() throws Exception {
+    cluster.node(1).shards("busy").create("shelves", 3, 3).join();
+    List<CompletableFuture<?>> calls = new ArrayList<>();
+    for (int i = 0; i < 60; i++) {
+      ServiceShards busy = Shelves.SERVICE.on(cluster.node(i % 4).shards("busy"));
+      calls.add(busy.call(new Shelves.Put(HOSTILE, "a", i % 3 - 1, "")).exceptionally(_ -> null));
+      calls.add(busy.query(new Shelves.Has("reader-" + i % 20, "a")));
+    }
+    calls.forEach(CompletableFuture::join);
+    Shelves.SERVICE
+        .on(cluster.node(0).shards("busy"))
+        .call(new Shelves.Fill("slow", 20_000))
+        .join();
+
+    JsonObject top = json("top busy");
+    JsonObject first = Json.objects(top, "keys").getFirst();
+    assertEquals(
+        List.of(HOSTILE, Shard.of("busy", 3, HOSTILE).group(), "60", "20"),
+        Stream.of("name", "group", "requests", "refused").map(f -> Json.text(first, f)).toList());
+    assertEquals(
+        Json.text(first, "group"), Json.text(Json.objects(top, "groups").getFirst(), "name"));
+    assertEquals(
+        Set.of("command Put 60", "query Has 60", "command Fill 1"),
+        Json.objects(top, "commands").stream()
+            .map(row ->
+                Json.text(row, "kind") + " " + Json.text(row, "name") + " " + row.get("requests"))
+            .collect(Collectors.toSet()));
+    assertEquals(
+        "slow", Json.text(Json.objects(json("top busy --by time"), "keys").getFirst(), "name"));
+    assertHas(run(0, "top"), "\n\\u001b[2J\\u009b\\u000a\\u202e\"«x» ");
+
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    cluster.runningNodes().forEach(node -> new NodeMetrics(node).bindTo(registry));
+    shelves.call(new Shelves.Put("ann", "none", -1, "")).exceptionally(_ -> null).join();
+    assertEquals(
+        1,
+        registry
+            .get("skywalker.machine.duration")
+            .tags("type", "Put", "outcome", "refused")
+            .timer()
+            .count());
+  }
+
+  @Test
   void badInputGetsARemedy() {
     for (String each :
         List.of(
             "rows nothing | \"placement\" lists the groups",
+            "top shop --by size | rate, time or refusals",
             "rows shop boks | The tables and timers are [books, audits]",
             "rows shop books a b c | has only 2: {tenant: String, title: String}",
             "rows shop --limit 1001 | from 1 to 1000",
@@ -169,7 +220,7 @@ class DataCommandsTest {
     audit.setLevel(Level.INFO);
     audit.addAppender(lines);
     try {
-      for (String command : List.of("tables", "rows")) {
+      for (String command : List.of("tables", "rows", "top")) {
         assertEquals(
             "", run(1, command + " shop --admin-token-file=" + directory.resolve("read-token")));
         assertHas(errors, "This token can only read");

@@ -4,6 +4,7 @@ import io.github.skywalker.api.records.Command;
 import io.github.skywalker.api.records.Query;
 import io.github.skywalker.api.records.Service;
 import io.github.skywalker.api.typed.RefusedException;
+import io.github.skywalker.machine.tables.Index;
 import io.github.skywalker.machine.tables.Table;
 import io.github.skywalker.machine.tables.TableMachine;
 import io.github.skywalker.machine.tables.Timers;
@@ -27,6 +28,7 @@ class Shelves extends TableMachine {
       Service.of(Put.class, Fill.class, Clear.class, Has.class).withKey("tenant");
 
   final Table<Place, Book> books = table("books", Place.class, Book.class);
+  final Index<Long, Place, Book> byCopies = books.index("by-copies", Book::copies);
   final Timers<String> audits = timers("audits", String.class, _ -> {});
 
   Shelves() {

@@ -6,9 +6,7 @@ import java.util.Optional;
 /** The table of all {@link DataOperation}s. */
 public final class DataOperations {
   private static final List<DataOperation> ALL =
-      List.of(
-          // One in each line.
-          new TypesOperation(), new TablesOperation(), new RowsOperation());
+      List.of(new TypesOperation(), new TablesOperation(), new RowsOperation(), new TopOperation());
 
   private DataOperations() {}
 

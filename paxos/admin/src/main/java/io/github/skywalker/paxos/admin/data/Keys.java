@@ -9,7 +9,8 @@ import java.util.UUID;
 public final class Keys {
   private Keys() {}
 
-  static Optional<ShardKey> declaredIn(String types) {
+  /** Returns the declaration in a description, which may be empty. */
+  public static Optional<ShardKey> declaredIn(String types) {
     return StateReads.isOfRecords(types) ? ShardKey.of(types) : Optional.empty();
   }
 
@@ -40,8 +41,6 @@ public final class Keys {
 
   /** Returns the word for the bytes of a key. */
   public static String wordOf(ShardKey.Type type, byte[] key) {
-    return type == ShardKey.Type.BYTES
-        ? Base64.getEncoder().encodeToString(key)
-        : type.valueOf(key).toString();
+    return type.wordOf(key);
   }
 }

@@ -7,6 +7,8 @@ import io.github.skywalker.machine.tables.StoredEntries;
 import io.github.skywalker.machine.tables.TableJson;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +86,11 @@ final class RowPage {
               "There is no table \"%s\". The tables and timers are %s",
               name, schema.tables().stream().map(RowPage::plain).distinct().toList()));
     }
-    return TableCount.inStoredOrder(named);
+    return named.stream()
+        .sorted(
+            Comparator.comparing(
+                table -> TableJson.prefix(table, List.of()), Arrays::compareUnsigned))
+        .toList();
   }
 
   private static String plain(Schema.Table table) {

@@ -2,9 +2,11 @@ package io.github.skywalker.paxos.admin.data;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.github.skywalker.api.records.DataType;
 import io.github.skywalker.api.records.Schema;
 import io.github.skywalker.machine.tables.StoredEntries;
 import io.github.skywalker.machine.tables.TableJson;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -18,6 +20,9 @@ final class TableCount {
   private static final int SCAN_BYTES = 4 << 20;
 
   private static final long ANSWER_NANOS = 500_000_000;
+
+  /** The entries with one prefix. */
+  private record Part(byte[] prefix, boolean isInUse, JsonObject json) {}
 
   /** The result of one scan. */
   private static final class Scan {
@@ -52,8 +57,8 @@ final class TableCount {
     byte[] from = Cursor.keyOf(Json.text(request, "from"));
     JsonObject answer = new JsonObject();
     JsonArray tables = new JsonArray();
-    for (Schema.Table table : inStoredOrder(schema.tables())) {
-      byte[] prefix = TableJson.prefix(table, List.of());
+    for (Part part : parts()) {
+      byte[] prefix = part.prefix;
       long rows = 0;
       long bytes = 0;
       byte[] next = Cursor.later(prefix, from);
@@ -67,29 +72,40 @@ final class TableCount {
           answer.addProperty("next", Cursor.textOf(next));
         }
       }
-      if (table.until() == 0 || rows > 0) {
-        tables.add(json(table, rows, bytes));
+      if (part.isInUse || rows > 0) {
+        part.json.addProperty("rows", rows);
+        part.json.addProperty("bytes", bytes);
+        tables.add(part.json);
       }
     }
     answer.add("tables", tables);
     return answer;
   }
 
-  static List<Schema.Table> inStoredOrder(List<Schema.Table> tables) {
-    return tables.stream()
-        .sorted(
-            Comparator.comparing(
-                table -> TableJson.prefix(table, List.of()), Arrays::compareUnsigned))
-        .toList();
+  /** Returns the parts in the order of their keys. */
+  private List<Part> parts() {
+    List<Part> parts = new ArrayList<>();
+    for (Schema.Table table : schema.tables()) {
+      JsonObject json =
+          json(table.name(), table.row().isPresent() ? "table" : "timers", table.key());
+      json.addProperty("value", table.row().map(Object::toString).orElse("Instant"));
+      parts.add(new Part(TableJson.prefix(table, List.of()), table.until() == 0, json));
+    }
+    for (Schema.Index index : schema.indexes()) {
+      for (byte[] prefix : TableJson.prefixes(index)) {
+        JsonObject json =
+            json(index.name(), index.isUnique() ? "unique index" : "index", index.value());
+        parts.add(new Part(prefix, index.until() == 0, json));
+      }
+    }
+    parts.sort(Comparator.comparing(Part::prefix, Arrays::compareUnsigned));
+    return parts;
   }
 
-  private static JsonObject json(Schema.Table table, long rows, long bytes) {
-    JsonObject json = Json.of("name", table.name());
-    json.addProperty("kind", table.row().isPresent() ? "table" : "timers");
-    json.addProperty("key", table.key().toString());
-    json.addProperty("value", table.row().map(Object::toString).orElse("Instant"));
-    json.addProperty("rows", rows);
-    json.addProperty("bytes", bytes);
+  private static JsonObject json(String name, String kind, DataType key) {
+    JsonObject json = Json.of("name", name);
+    json.addProperty("kind", kind);
+    json.addProperty("key", key.toString());
     return json;
   }
 }

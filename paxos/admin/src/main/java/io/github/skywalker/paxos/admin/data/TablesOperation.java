@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -65,7 +66,7 @@ public final class TablesOperation implements DataOperation {
     return answer;
   }
 
-  /** Adds the tables of an answer to a sum. */
+  /** Adds the tables of an answer to a sum, which is in the order of the names. */
   public static void add(JsonArray sum, JsonObject answer) {
     for (JsonObject table : Json.objects(answer, "tables")) {
       sum.asList().stream()
@@ -81,5 +82,6 @@ public final class TablesOperation implements DataOperation {
               },
               () -> sum.add(table));
     }
+    sum.asList().sort(Comparator.comparing(each -> Json.text(each.getAsJsonObject(), "name")));
   }
 }
