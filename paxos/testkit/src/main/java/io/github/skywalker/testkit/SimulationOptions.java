@@ -5,6 +5,7 @@ import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.api.records.Service;
 import io.github.skywalker.testkit.sim.scenarios.ExperimentRunner;
 import io.github.skywalker.testkit.sim.world.Experiment;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -71,6 +73,7 @@ public final class SimulationOptions {
       final Function<RandomGenerator, byte[]> commands;
       @Nullable Function<RandomGenerator, byte[]> questions;
       @Nullable NextCommand next;
+      @Nullable Consumer<List<StateMachine>> invariant;
       @Nullable MachineFactory newRelease;
       @Nullable Function<RandomGenerator, byte[]> newCommands;
       @Nullable ToIntFunction<byte[]> requiredVersion;
@@ -112,9 +115,9 @@ public final class SimulationOptions {
     /**
      * Lets clients of the machine that was added last choose commands from results. After each
      * command that has taken effect, a client calls the function, pauses for up to a second, and
-     * proposes the chosen command to the same group. It stops after 20 commands, when its node goes
-     * down, and when the faults end. These commands come in addition to the {@link #operations}.
-     * Default: clients only draw commands.
+     * proposes the chosen command to the same group, or to the shard of its key. It stops after 20
+     * commands, when its node goes down, and when the faults end. These commands come in addition
+     * to the {@link #operations}. Default: clients only draw commands.
      */
     public Builder nextCommand(NextCommand choice) {
       last().next = Objects.requireNonNull(choice);
@@ -178,6 +181,19 @@ public final class SimulationOptions {
       return this;
     }
 
+    /**
+     * Sets a condition on all groups of the machine that was added last, such as a sum over all
+     * shards. It is checked after each instance at which all messages have their replies, on
+     * machines of the newest release that repeat the run. It throws if the state is wrong, and must
+     * not keep a state. Needs the artifact {@code skywalker-records}. Default: none.
+     */
+    public Builder invariant(Service service, Consumer<ServiceState> check) {
+      Objects.requireNonNull(service);
+      Objects.requireNonNull(check);
+      last().invariant = machines -> check.accept(new ServiceMachines(service, machines));
+      return this;
+    }
+
     private Machine last() {
       return machines.get(machines.size() - 1);
     }
@@ -206,8 +222,9 @@ public final class SimulationOptions {
 
     /**
      * Makes the groups the {@link io.github.skywalker.api.Shards} with this name, so that machines
-     * can send messages to keys. Also sets {@link #managed} and {@link #groups}. Any command can go
-     * to any shard. Default: groups with the names {@code group-0}, {@code group-1} and so on.
+     * can send messages to keys. Also sets {@link #managed} and {@link #groups}. A command or query
+     * with a {@linkplain Service#withKey key} goes to its shard, and any other one to any shard.
+     * Default: groups with the names {@code group-0}, {@code group-1} and so on.
      *
      * @param count 1 to 100
      */
@@ -297,7 +314,11 @@ public final class SimulationOptions {
                 traits.version(),
                 newReleaseOf(each, traits),
                 each.requiredVersion,
-                each.next == null ? null : limited(each.next)));
+                each.next == null ? null : limited(each.next),
+                each.newRelease == null
+                    ? traits.keys()
+                    : ExperimentRunner.inspect(each.newRelease::create).keys(),
+                each.invariant));
         if (!traits.hasDigest()) {
           unchecked.add(
               traits.name()

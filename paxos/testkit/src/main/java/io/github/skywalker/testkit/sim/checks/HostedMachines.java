@@ -3,6 +3,7 @@ package io.github.skywalker.testkit.sim.checks;
 import io.github.skywalker.api.CloseableMachine;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.MachineScope;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.testkit.sim.world.Experiment;
 import io.github.skywalker.testkit.sim.world.Figures;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -60,6 +62,9 @@ public final class HostedMachines implements AutoCloseable {
   final Judge judge;
   final Trace trace;
   final CommandText text;
+
+  /** The calls of all groups, in the order in which any node has first made them. */
+  final List<InvariantTrial.FirstCall> firstCalls = new ArrayList<>();
 
   private final Experiment experiment;
   private final Oracle oracle;
@@ -150,6 +155,47 @@ public final class HostedMachines implements AutoCloseable {
     return states.keySet().stream().map(Key::group).distinct().toList();
   }
 
+  List<Experiment.Subject> subjects() {
+    return experiment.subjects();
+  }
+
+  /** Returns a machine in all groups, by the indexes of their shards or else by their ids. */
+  List<Key> inOrderOfShards(int machine) {
+    return states.keySet().stream()
+        .filter(key -> key.machine() == machine)
+        .sorted(
+            Comparator.comparingInt(key ->
+                Optional.ofNullable(statesOf(key).groupName)
+                    .flatMap(Shard::ofGroup)
+                    .map(Shard::index)
+                    .orElse(0)))
+        .toList();
+  }
+
+  /** Returns the shard of a command's key, or else the drawn group. */
+  public Key targetOfCommand(Key drawn, byte[] command) {
+    Optional<byte[]> key = experiment.subject(drawn.machine()).keys().ofCommand().apply(command);
+    return findShard(drawn, key).orElseThrow(); // Commands begin when all groups are open.
+  }
+
+  /** Returns the shard of a question's key, or else the drawn group; empty if none is open yet. */
+  public Optional<Key> targetOfQuestion(Key drawn, byte[] question) {
+    Optional<byte[]> key = experiment.subject(drawn.machine()).keys().ofQuestion().apply(question);
+    return findShard(drawn, key);
+  }
+
+  private Optional<Key> findShard(Key drawn, Optional<byte[]> key) {
+    String shards = experiment.shards();
+    if (shards == null || key.isEmpty()) {
+      return Optional.of(drawn);
+    }
+    String name = Shard.of(shards, experiment.groups(), key.get()).group();
+    return states.entrySet().stream()
+        .filter(each -> name.equals(each.getValue().groupName))
+        .map(each -> new Key(each.getKey().group(), drawn.machine()))
+        .findFirst();
+  }
+
   /** Creates the machine of the simulator that runs beside a user's machine. */
   public interface Recorders {
     /** Returns a machine that has executed the instances up to {@code durableUpTo}. */
@@ -222,7 +268,14 @@ public final class HostedMachines implements AutoCloseable {
 
   public ReplicaStates statesOf(Key key) {
     return states.computeIfAbsent(
-        key, one -> new ReplicaStates(key.group(), judge, text, releasesById(key.machine())));
+        key,
+        one ->
+            new ReplicaStates(
+                key.group(),
+                judge,
+                text,
+                releasesById(key.machine()),
+                first -> firstCalls.add(new InvariantTrial.FirstCall(key, first))));
   }
 
   /** Returns the last instance that a group has applied on a node. */

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,7 @@ public final class ReplicaStates {
   private final Judge judge;
   private final CommandText text;
   private final Releases releases;
+  private final Consumer<Result> onFirstCall;
   private final TreeMap<Long, Result> results = new TreeMap<>();
 
   /** The answers of the nodes, by the {@link MachineCall#order} of the last call before them. */
@@ -70,7 +72,9 @@ public final class ReplicaStates {
   /** The last instance after which the machine had no timer; -1 if it always had one. */
   private long lastWithoutTimer = -1;
 
-  ReplicaStates(int group, Judge judge, CommandText text, Releases releases) {
+  ReplicaStates(
+      int group, Judge judge, CommandText text, Releases releases, Consumer<Result> onFirstCall) {
+    this.onFirstCall = onFirstCall;
     this.releases = releases;
     this.group = group;
     this.judge = judge;
@@ -79,7 +83,7 @@ public final class ReplicaStates {
 
   /** Returns new states of the same machine, for calls that no node has made. */
   ReplicaStates branch() {
-    return new ReplicaStates(group, judge, text, releases);
+    return new ReplicaStates(group, judge, text, releases, _ -> {});
   }
 
   /** The state of a new machine, as the result of a call without commands at instance 0. */
@@ -179,7 +183,9 @@ public final class ReplicaStates {
       byte @Nullable [] digest) {
     Result expected = results.get(call.order());
     if (expected == null) {
-      results.put(call.order(), new Result(call, replica, outputs, effects, digest));
+      Result first = new Result(call, replica, outputs, effects, digest);
+      results.put(call.order(), first);
+      onFirstCall.accept(first);
       wakeUps += call.isWakeUp() ? 1 : 0;
       return;
     }

@@ -63,6 +63,7 @@ public final class SecondRun {
   }
 
   public void run() {
+    hosted.subjects().forEach(subject -> InvariantTrial.run(hosted, subject));
     hosted.states().forEach((key, states) -> run(key.machine(), states));
     refusedTimers.check(judge);
   }

@@ -137,10 +137,20 @@ public class CatalogOperator {
         host,
         "create",
         node ->
-            node.control()
-                .catalog()
-                .createGroup(group.name, ManagedHosts.TYPE, group.leastReplicas)
+            createShards(node, group)
+                .thenCompose(_ ->
+                    node.control()
+                        .catalog()
+                        .createGroup(group.name, ManagedHosts.TYPE, group.leastReplicas))
                 .thenAccept(id -> created(group, id)));
+  }
+
+  /** The catalog knows the name of a user's shards only if they are created together. */
+  private CompletableFuture<Void> createShards(Node node, Created group) {
+    String shards = swarm.experiment == null ? null : swarm.experiment.shards();
+    return shards == null
+        ? CompletableFuture.completedFuture(null)
+        : node.shards(shards).create(ManagedHosts.TYPE, swarm.groups, group.leastReplicas);
   }
 
   private void created(Created group, int id) {

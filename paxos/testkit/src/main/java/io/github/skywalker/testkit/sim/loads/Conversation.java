@@ -22,8 +22,8 @@ final class Conversation {
   private final Scheduler scheduler;
   private final Agenda agenda;
   private final SimProcess process;
-  private final HostedMachines.Key machine;
   private final SplittableRandom random;
+  private HostedMachines.Key machine;
   private Releases.Drawn command;
   private int commands = 1;
 
@@ -39,8 +39,8 @@ final class Conversation {
     this.scheduler = scheduler;
     this.agenda = agenda;
     this.process = process;
-    this.machine = machine;
     this.command = hosted.draw(process, machine.machine(), agenda.hasStopped(), random);
+    this.machine = hosted.targetOfCommand(machine, command.command());
     this.random = hosted.hasNextCommands(machine.machine()) ? random.split() : random;
   }
 
@@ -67,6 +67,7 @@ final class Conversation {
 
   private void later(Releases.Drawn next, Runnable propose) {
     command = next;
+    machine = hosted.targetOfCommand(machine, next.command());
     Host host = process.host();
     scheduler.after(
         random.nextLong(random.nextBoolean() ? SHORT_PAUSE_NANOS : LONG_PAUSE_NANOS),

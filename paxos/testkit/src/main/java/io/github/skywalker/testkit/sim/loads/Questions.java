@@ -62,7 +62,9 @@ public final class Questions {
     if (!groups.isEmpty()) {
       var key = new HostedMachines.Key(groups.get(random.nextInt(groups.size())), machine);
       byte[] question = questions.apply(random);
-      host.call(() -> ask(host, key, question, consistency));
+      hosted
+          .targetOfQuestion(key, question)
+          .ifPresent(target -> host.call(() -> ask(host, target, question, consistency)));
     }
   }
 

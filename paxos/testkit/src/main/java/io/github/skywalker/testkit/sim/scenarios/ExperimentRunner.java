@@ -4,12 +4,14 @@ import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.testkit.sim.checks.HostedMachine;
 import io.github.skywalker.testkit.sim.checks.HostedMachines;
+import io.github.skywalker.testkit.sim.checks.InvariantTrial;
 import io.github.skywalker.testkit.sim.checks.Outputs;
 import io.github.skywalker.testkit.sim.checks.ReplicaStates;
 import io.github.skywalker.testkit.sim.checks.TimerTrial;
 import io.github.skywalker.testkit.sim.checks.WrongKeys;
 import io.github.skywalker.testkit.sim.world.Experiment;
 import io.github.skywalker.testkit.sim.world.Reduction;
+import io.github.skywalker.testkit.sim.world.RequestKeys;
 import io.github.skywalker.testkit.sim.world.Scenario;
 import io.github.skywalker.testkit.sim.world.ScratchDirectory;
 import io.github.skywalker.testkit.sim.world.Seed;
@@ -37,6 +39,7 @@ public final class ExperimentRunner {
           ReplicaStates.EQUAL_ANSWERS,
           HostedMachine.NO_EXCEPTION,
           WrongKeys.OWN_KEY,
+          InvariantTrial.INVARIANT,
           TimerTrial.ENDING_WAKE_UPS,
           Outputs.CHECKED_OUTPUTS);
 
@@ -58,7 +61,8 @@ public final class ExperimentRunner {
       int version,
       boolean hasCheckpoint,
       boolean hasDigest,
-      boolean hasQueries) {}
+      boolean hasQueries,
+      RequestKeys keys) {}
 
   private ExperimentRunner() {}
 
@@ -73,7 +77,8 @@ public final class ExperimentRunner {
             machine.version(),
             machine.checkpoint().isPresent(),
             ReplicaStates.digestOf(machine) != null,
-            machine instanceof QueryMachine);
+            machine instanceof QueryMachine,
+            RequestKeys.of(machine));
       } finally {
         HostedMachines.closeMachine(machine);
       }

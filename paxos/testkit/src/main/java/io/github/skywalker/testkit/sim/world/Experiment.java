@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
@@ -62,6 +63,8 @@ public record Experiment(
    * @param requiredVersion returns the version that a command requires; null if only new commands
    *     require one
    * @param next chooses a client's command after a result; null if clients only draw commands
+   * @param keys those of the newest release, by which its callers choose the shards
+   * @param invariant checks the machines of all groups; null if there is none
    */
   public record Subject(
       int id,
@@ -71,7 +74,9 @@ public record Experiment(
       int version,
       @Nullable NewRelease newRelease,
       @Nullable ToIntFunction<byte[]> requiredVersion,
-      @Nullable Next next) {
+      @Nullable Next next,
+      RequestKeys keys,
+      @Nullable Consumer<List<StateMachine>> invariant) {
 
     /** The version of the machine at the end of the run. */
     public int newestVersion() {
