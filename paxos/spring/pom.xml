@@ -61,6 +61,11 @@
     <!-- The starter uses these if the application has them. -->
     <dependency>
       <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-records</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-admin</artifactId>
       <optional>true</optional>
     </dependency>

@@ -11,6 +11,7 @@ module io.github.skywalker.spring {
   requires spring.boot.autoconfigure;
   requires spring.context;
   requires spring.core;
+  requires static io.github.skywalker.api.records;
   requires static io.github.skywalker.paxos.admin;
   requires static net.javacrumbs.shedlock.core;
   requires static org.jspecify;

@@ -36,6 +36,11 @@ class ClientBeans {
     return client::group;
   }
 
+  @Bean(ShardFinder.BEAN)
+  ShardFinder skywalkerShardFinder(Client client) {
+    return client::shards;
+  }
+
   @Bean
   @Primary
   Coordination skywalkerCoordination(Client client, Environment environment) {

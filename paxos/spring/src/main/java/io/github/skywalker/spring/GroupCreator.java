@@ -10,12 +10,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates the groups of the properties. A node may start long before the others, so each creation
- * is repeated in the background until it succeeds. Thread: any.
+ * Creates the groups and shards of the properties. A node may start long before the others, so each
+ * creation is repeated in the background until it succeeds. Thread: any.
  */
 final class GroupCreator implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(GroupCreator.class);
@@ -23,8 +24,6 @@ final class GroupCreator implements AutoCloseable {
   private static final Executor AFTER_PAUSE =
       CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
 
-  private final Groups groups;
-  private final int replicas;
   private final CompletableFuture<Void> created = new CompletableFuture<>();
 
   /** The groups that are not created yet, each with the reason. */
@@ -34,31 +33,29 @@ final class GroupCreator implements AutoCloseable {
   private final Startup startup = new Startup();
   private volatile boolean isClosed;
 
-  private GroupCreator(Groups groups, int replicas) {
-    this.groups = groups;
-    this.replicas = replicas;
-  }
+  private GroupCreator() {}
 
-  /** Begins to create groups, which are given with their types. */
-  static GroupCreator start(Groups groups, SortedMap<String, String> types, int replicas) {
-    GroupCreator creator = new GroupCreator(groups, replicas);
-    types.keySet().forEach(name -> creator.missing.put(name, "the catalog has not answered yet"));
-    types.forEach(creator::create);
+  /** Begins the creations, which are given by the names of their groups or shards. */
+  static GroupCreator start(SortedMap<String, Supplier<CompletableFuture<?>>> creations) {
+    GroupCreator creator = new GroupCreator();
+    creations
+        .keySet()
+        .forEach(name -> creator.missing.put(name, "the catalog has not answered yet"));
+    creations.forEach(creator::create);
     return creator;
   }
 
-  private void create(String name, String type) {
+  private void create(String name, Supplier<CompletableFuture<?>> creation) {
     if (isClosed) {
       return;
     }
     var _ =
-        groups
-            .group(name)
-            .create(type, replicas)
-            .whenComplete((id, failure) -> {
+        creation
+            .get()
+            .whenComplete((_, failure) -> {
               if (failure != null) {
                 failed(name, failure.getCause() != null ? failure.getCause() : failure);
-                AFTER_PAUSE.execute(() -> create(name, type));
+                AFTER_PAUSE.execute(() -> create(name, creation));
                 return;
               }
               missing.remove(name);

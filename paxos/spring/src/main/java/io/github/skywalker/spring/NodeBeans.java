@@ -16,9 +16,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,11 +96,26 @@ class NodeBeans {
     return node::group;
   }
 
+  /** The creator is a parameter only so that it starts first. */
+  @Bean(ShardFinder.BEAN)
+  ShardFinder skywalkerShardFinder(Node node, GroupCreator creator) {
+    return node::shards;
+  }
+
   /** A node of a cluster does not wait, because the others may start only after it. */
   @Bean
-  GroupCreator skywalkerGroupCreator(Groups groups, NodeOptions options)
-      throws InterruptedException {
-    GroupCreator creator = GroupCreator.start(groups, setup.groups(options), setup.replicas());
+  GroupCreator skywalkerGroupCreator(Node node, NodeOptions options) throws InterruptedException {
+    int replicas = setup.replicas();
+    SortedMap<String, Supplier<CompletableFuture<?>>> creations = new TreeMap<>();
+    setup
+        .groups(options)
+        .forEach(
+            (name, type) -> creations.put(name, () -> node.group(name).create(type, replicas)));
+    for (Setup.NewShards each : setup.shards(options)) {
+      creations.put(
+          each.name(), () -> node.shards(each.name()).create(each.type(), each.count(), replicas));
+    }
+    GroupCreator creator = GroupCreator.start(creations);
     if (setup.isAlone()) {
       try {
         creator.created().get(START_SECONDS, TimeUnit.SECONDS);

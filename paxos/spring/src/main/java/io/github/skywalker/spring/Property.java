@@ -2,6 +2,7 @@ package io.github.skywalker.spring;
 
 import io.github.skywalker.api.Address;
 import java.io.IOException;
+import java.lang.reflect.ParameterizedType;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +30,12 @@ final class Property {
         .flatMap(component -> {
           String name = component.getName().replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT);
           Class<?> type = component.getType();
+          if (component.getGenericType() instanceof ParameterizedType generic
+              && type == Map.class
+              && generic.getActualTypeArguments()[1] instanceof Class<?> values
+              && values.isRecord()) {
+            return namesIn(values).map(inner -> name + ".NAME." + inner);
+          }
           return type.isRecord()
               ? namesIn(type).map(inner -> name + "." + inner)
               : Stream.of(type == Map.class ? name + ".NAME" : name);

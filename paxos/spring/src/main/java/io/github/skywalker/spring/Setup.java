@@ -6,6 +6,7 @@ import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.PasswordFile;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.client.Client;
 import io.github.skywalker.coordination.Coordination;
@@ -16,6 +17,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -180,7 +182,6 @@ record Setup(SkywalkerProperties properties) {
 
   /** Returns the groups that a node creates, with their types. */
   SortedMap<String, String> groups(NodeOptions node) {
-    Map<String, GroupType> types = node.managed().orElseThrow().groupTypes();
     SortedMap<String, String> groups = new TreeMap<>();
     groups.put(coordinationGroup(), Coordination.TYPE);
     properties
@@ -188,17 +189,43 @@ record Setup(SkywalkerProperties properties) {
         .forEach((group, type) -> {
           String name = "groups." + group;
           Property.set(name, type, _ -> Catalog.checkName("the name of a group", group));
-          if (!types.containsKey(type)) {
-            throw Property.invalid(
-                name,
-                type,
-                "No GroupType bean has this name. The types are " + new TreeSet<>(types.keySet()));
-          }
+          requireType(node, name, type);
           if (groups.put(group, type) != null) {
             throw Property.invalid(name, type, "skywalker.coordination.group has this name.");
           }
         });
     return groups;
+  }
+
+  private static void requireType(NodeOptions node, String property, String type) {
+    Map<String, GroupType> types = node.managed().orElseThrow().groupTypes();
+    if (!types.containsKey(type)) {
+      throw Property.invalid(
+          property,
+          type,
+          "No GroupType bean has this name. The types are " + new TreeSet<>(types.keySet()));
+    }
+  }
+
+  record NewShards(String name, String type, int count) {}
+
+  /** Returns the shards that a node creates. */
+  List<NewShards> shards(NodeOptions node) {
+    List<NewShards> all = new ArrayList<>();
+    properties
+        .shards()
+        .forEach((name, shards) -> {
+          String property = "shards." + name + ".count";
+          int count = Property.required(property, shards.count(), "A node creates the shards.");
+          Property.set(property, count, _ -> new Shard(name, 0, count));
+          if (groups(node).containsKey(name)) {
+            throw Property.invalid(property, count, "A group in the properties has this name.");
+          }
+          String type = Objects.requireNonNullElse(shards.type(), name);
+          requireType(node, "shards." + name + ".type", type);
+          all.add(new NewShards(name, type, count));
+        });
+    return all;
   }
 
   int replicas() {

@@ -23,7 +23,7 @@ import org.springframework.scheduling.annotation.SchedulingConfigurer;
  */
 @AutoConfiguration
 @EnableConfigurationProperties(SkywalkerProperties.class)
-@Import({NodeBeans.class, ClientBeans.class})
+@Import({NodeBeans.class, ClientBeans.class, ServiceBeans.class})
 public final class SkywalkerAutoConfiguration {
   private static final String COORDINATION = "skywalkerCoordination";
 

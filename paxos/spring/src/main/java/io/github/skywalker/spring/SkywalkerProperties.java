@@ -19,7 +19,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     {@code listen}, {@code dataDirectory}, {@code mayFound}, {@code trustedNetwork}, {@code
  *     replicas} and {@code tls}.
  * @param client whether the process is a client, and not a node. A client uses only {@code join},
- *     {@code clusterName}, {@code zone}, {@code tls} and {@code coordination}.
+ *     {@code clusterName}, {@code zone}, {@code shards}, {@code tls} and {@code coordination}.
  * @param ephemeral whether the process gets a new address and an empty disk at each start; see
  *     {@link io.github.skywalker.api.ManagedOptions#ephemeral}. It then needs neither {@code
  *     address} nor {@code dataDirectory}.
@@ -37,6 +37,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     number of addresses in {@code join}, but at most 3; 3 for ephemeral processes, of which this
  *     many found the cluster if they may.
  * @param groups the groups that the nodes create, each with the name of its type's bean
+ * @param shards the shards that the nodes create, by their names
  * @param coordination the elections, locks and map
  * @param tls the certificate of this process. Default: no TLS.
  * @param admin the admin port, which needs the artifact {@code skywalker-admin}. Default: none.
@@ -56,9 +57,21 @@ public record SkywalkerProperties(
     int maxClients,
     @Nullable Integer replicas,
     @DefaultValue Map<String, String> groups,
+    @DefaultValue Map<String, ShardsProperties> shards,
     @DefaultValue CoordinationProperties coordination,
     @Nullable Tls tls,
     @DefaultValue Admin admin) {
+  /**
+   * The properties below {@code skywalker.shards.NAME}.
+   *
+   * @param count the number with which the shards are created; required for a node
+   * @param type the name of a {@code GroupType} bean. Default: the name of the shards.
+   * @param service the name of a {@code Service} bean, for the bean {@code ServiceShards} whose
+   *     qualifier is the name of the shards. Default: the only one; without any, there is no bean.
+   */
+  public record ShardsProperties(
+      @Nullable Integer count, @Nullable String type, @Nullable String service) {}
+
   /**
    * The properties below {@code skywalker.coordination}.
    *

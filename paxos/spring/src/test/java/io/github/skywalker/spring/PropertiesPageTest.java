@@ -66,7 +66,12 @@ class PropertiesPageTest {
         assertEquals(documented.get(name), property.get("defaultValue").toString(), name);
       }
     }
-    assertEquals(Property.names(), names);
+    assertEquals(
+        Property.names().stream()
+            .map(name -> name.replaceFirst("NAME.+", "NAME"))
+            .distinct()
+            .toList(),
+        names);
   }
 
   @Test
