@@ -30,6 +30,7 @@
     <module>architecture</module>
     <module>benchmark</module>
     <module>echo</module>
+    <module>files</module>
     <module>journey</module>
     <module>kubernetes</module>
     <module>ledger</module>

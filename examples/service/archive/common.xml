@@ -67,6 +67,7 @@
         <include>examples/journey/src/**/Pipeline.java</include>
         <include>examples/journey/src/**/Server.java</include>
         <include>examples/kubernetes/certify</include>
+        <include>examples/files/src/main/**/*.java</include>
         <include>examples/kubernetes/init</include>
         <include>examples/kubernetes/roll</include>
         <include>examples/ledger/Containerfile</include>

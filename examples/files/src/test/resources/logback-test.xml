@@ -1,0 +1,13 @@
+<configuration>
+  <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
+    <target>System.err</target>
+    <encoder>
+      <pattern>%d{HH:mm:ss.SSS} %-5level %logger{0}: %msg%n</pattern>
+    </encoder>
+  </appender>
+
+  <!-- Simulated nodes log their faults. The servers of the tests set the level. -->
+  <root level="${LOG_LEVEL:-OFF}">
+    <appender-ref ref="stderr"/>
+  </root>
+</configuration>
