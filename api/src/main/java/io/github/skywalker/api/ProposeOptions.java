@@ -1,10 +1,15 @@
 package io.github.skywalker.api;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToIntFunction;
 
 /**
  * The options of a single proposal. Immutable: each {@code with…} method returns a copy.
@@ -36,6 +41,10 @@ import java.util.function.BooleanSupplier;
  *     cancelled as at its timeout; an earlier attempt can still be executed. Set it for a request
  *     whose sender may give up, so that the request is not executed after a pause or a partition.
  *     Thread: any. It must not block.
+ * @param trace the headers of a distributed trace, such as {@code traceparent}. They reach the
+ *     {@link RequestListener} of a node if the proposal is for a managed group and has a request
+ *     id, as each call has. They never enter the log. Headers beyond 2,048 characters in all are
+ *     dropped, the longest one first.
  */
 public record ProposeOptions(
     OptionalInt machineId,
@@ -43,7 +52,8 @@ public record ProposeOptions(
     OptionalLong masterVersion,
     Optional<RequestId> requestId,
     int requiredVersion,
-    Optional<BooleanSupplier> condition) {
+    Optional<BooleanSupplier> condition,
+    Map<String, String> trace) {
 
   /** Options with all defaults. */
   public static final ProposeOptions DEFAULT =
@@ -53,7 +63,8 @@ public record ProposeOptions(
           OptionalLong.empty(),
           Optional.empty(),
           0,
-          Optional.empty());
+          Optional.empty(),
+          Map.of());
 
   /**
    * Checks the timeout and the required version.
@@ -65,40 +76,69 @@ public record ProposeOptions(
     timeout.ifPresent(
         t -> Checks.between("ProposeOptions.timeout", t, Duration.ofMillis(1), Duration.ofDays(1)));
     Checks.atLeast("ProposeOptions.requiredVersion", requiredVersion, 0);
+    trace = trace.isEmpty() ? Map.of() : bounded(trace);
   }
 
   /** Returns a copy with this machine id. */
   public ProposeOptions withMachine(int id) {
     return new ProposeOptions(
-        OptionalInt.of(id), timeout, masterVersion, requestId, requiredVersion, condition);
+        OptionalInt.of(id), timeout, masterVersion, requestId, requiredVersion, condition, trace);
   }
 
   /** Returns a copy with this timeout. */
   public ProposeOptions withTimeout(Duration time) {
     return new ProposeOptions(
-        machineId, Optional.of(time), masterVersion, requestId, requiredVersion, condition);
+        machineId, Optional.of(time), masterVersion, requestId, requiredVersion, condition, trace);
   }
 
   /** Returns a copy that requires this master version. */
   public ProposeOptions withMasterVersion(long version) {
     return new ProposeOptions(
-        machineId, timeout, OptionalLong.of(version), requestId, requiredVersion, condition);
+        machineId, timeout, OptionalLong.of(version), requestId, requiredVersion, condition, trace);
   }
 
   /** Returns a copy with this request id. */
   public ProposeOptions withRequestId(RequestId id) {
     return new ProposeOptions(
-        machineId, timeout, masterVersion, Optional.of(id), requiredVersion, condition);
+        machineId, timeout, masterVersion, Optional.of(id), requiredVersion, condition, trace);
   }
 
   /** Returns a copy that requires at least this version of the machine. */
   public ProposeOptions withRequiredVersion(int version) {
-    return new ProposeOptions(machineId, timeout, masterVersion, requestId, version, condition);
+    return new ProposeOptions(
+        machineId, timeout, masterVersion, requestId, version, condition, trace);
   }
 
   /** Returns a copy with this condition. */
   public ProposeOptions withCondition(BooleanSupplier isWanted) {
     return new ProposeOptions(
-        machineId, timeout, masterVersion, requestId, requiredVersion, Optional.of(isWanted));
+        machineId,
+        timeout,
+        masterVersion,
+        requestId,
+        requiredVersion,
+        Optional.of(isWanted),
+        trace);
+  }
+
+  /** Returns a copy with the {@link #trace}. */
+  public ProposeOptions withTrace(Map<String, String> headers) {
+    return new ProposeOptions(
+        machineId, timeout, masterVersion, requestId, requiredVersion, condition, headers);
+  }
+
+  private static Map<String, String> bounded(Map<String, String> headers) {
+    ToIntFunction<Map.Entry<String, String>> length =
+        header -> 8 + header.getKey().length() + header.getValue().length();
+    Map<String, String> kept = new TreeMap<>();
+    long total = 0;
+    for (var header :
+        headers.entrySet().stream().sorted(Comparator.comparingInt(length)).toList()) {
+      total += length.applyAsInt(header);
+      if (total <= 2048) {
+        kept.put(header.getKey(), header.getValue());
+      }
+    }
+    return Collections.unmodifiableMap(kept);
   }
 }

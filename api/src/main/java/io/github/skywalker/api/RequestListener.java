@@ -1,6 +1,8 @@
 package io.github.skywalker.api;
 
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Learns of the commands and queries that the machines of a node serve; see {@link
@@ -30,5 +32,16 @@ public interface RequestListener {
       long nanos) {}
 
   /** Called when a machine has executed commands, or answered a query. */
-  void served(Served requests);
+  default void served(Served requests) {}
+
+  /**
+   * Called when a command with a {@linkplain ProposeOptions#trace trace} arrives at the replica
+   * that is to put it into the log, for each attempt.
+   *
+   * @return gets the status of the attempt
+   */
+  default Consumer<Status> received(
+      String group, Optional<MachineTypes.Label> label, Map<String, String> trace) {
+    return _ -> {};
+  }
 }

@@ -1,14 +1,18 @@
 package io.github.skywalker.machine;
 
 import io.github.skywalker.api.MachineTypes;
+import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.RefusingMachine;
 import io.github.skywalker.api.RequestListener;
 import io.github.skywalker.api.RequestListener.Served;
 import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.api.Status;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Labels;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -59,6 +63,22 @@ public final class RequestMeter {
     } finally {
       report(new Served(nameOf(group), true, label, 1, refused, clock.nanos() - start));
     }
+  }
+
+  /** Reports a command with a trace, and returns a callback that also reports its result. */
+  public ProposeCallback received(
+      int group,
+      StateMachine machine,
+      byte[] command,
+      Map<String, String> trace,
+      ProposeCallback answer) {
+    Map<RequestListener, Consumer<Status>> ends = new LinkedHashMap<>();
+    Optional<MachineTypes.Label> label = labelOf(machine, false, command);
+    each(listener -> ends.put(listener, listener.received(nameOf(group), label, trace)));
+    return result -> {
+      each(listener -> ends.getOrDefault(listener, _ -> {}).accept(result.status()));
+      answer.done(result);
+    };
   }
 
   /** Begins to measure a call of a machine; null if it does not count on this node. */

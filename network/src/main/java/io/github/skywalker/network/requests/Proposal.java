@@ -11,6 +11,7 @@ import io.github.skywalker.util.HeldBytes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -152,7 +153,8 @@ final class Proposal implements Runnable {
         how.masterVersion().orElse(0) == 0 ? OptionalLong.empty() : how.masterVersion(),
         how.requestId(),
         how.requiredVersion(),
-        how.condition());
+        how.condition(),
+        how.requestId().isPresent() ? how.trace() : Map.of());
   }
 
   /** Returns the result that a final reply stands for. */

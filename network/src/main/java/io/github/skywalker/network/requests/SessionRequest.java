@@ -59,6 +59,7 @@ public record SessionRequest(
         message.getRequiredVersion() == 0
             ? how
             : how.withRequiredVersion(message.getRequiredVersion());
+    how = message.getTraceCount() == 0 ? how : how.withTrace(message.getTraceMap());
     return message.getRequestMillis() == 0
         ? how
         : how.withRequestId(new RequestId(message.getRequestMillis(), message.getRequestRandom()));
@@ -114,6 +115,9 @@ public record SessionRequest(
             .setRequiredVersion(how.requiredVersion())
             .setMachine(how.machineId().orElse(0))
             .setMasterVersion(how.masterVersion().orElse(0));
+    if (!how.trace().isEmpty()) {
+      message.putAllTrace(how.trace());
+    }
     how.requestId()
         .ifPresent(id -> message.setRequestMillis(id.millis()).setRequestRandom(id.random()));
     return (values.size() == 1 ? message.setValue(values.get(0)) : message.addAllValues(values))

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.managed.requests;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
@@ -7,6 +9,7 @@ import io.github.skywalker.machine.FirstResult;
 import io.github.skywalker.machine.RunResults;
 import io.github.skywalker.machine.SessionResult;
 import io.github.skywalker.machine.SessionStep;
+import io.github.skywalker.machine.StateMachines;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Runs;
@@ -21,6 +24,7 @@ import io.github.skywalker.util.NotInlined;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -72,10 +76,31 @@ record ProposalRequests(
               request.sequence() == 0 ? from.owner() : request.answeredUpTo(),
               request.values().isEmpty() ? null : request.values().get(0),
               request.how(),
-              answer);
+              request.how().trace().isEmpty() ? answer : traced(request, group, answer));
     }
     attempts.begun(request.attempt(), request.count());
     return true;
+  }
+
+  private static ProposeCallback traced(
+      SessionRequest request, Group group, ProposeCallback answer) {
+    StateMachines machines = group.applier().machines();
+    OptionalInt id = request.how().machineId();
+    return machines.inOrderOfOptions().stream()
+        .filter(machine ->
+            id.isEmpty()
+                ? machines.inOrderOfOptions().size() == 1
+                : machine.machineId() == id.getAsInt())
+        .findFirst()
+        .map(machine ->
+            requireNonNull(machines.source().meter())
+                .received(
+                    group.id(),
+                    machine,
+                    request.values().getFirst().toByteArray(),
+                    request.how().trace(),
+                    answer))
+        .orElse(answer);
   }
 
   /** A repetition would delay the later proposals of the session. Rule U5. */
