@@ -30,6 +30,13 @@ public interface Effects {
   void emit(byte[] key, byte[] value);
 
   /**
+   * Tells the subscribers of the feed that an operator has restored the rows of a key; see {@link
+   * FeedListener#onRestored}. Machines with tables do that themselves. It needs {@linkplain
+   * Execution#format format} 9. Default: does nothing.
+   */
+  default void announceRestore(byte[] key) {}
+
+  /**
    * Sends a command to a managed group. Its machine executes the command exactly once, after the
    * earlier ones of this group. Then this machine gets an execution with a {@link Execution#reply}.
    *

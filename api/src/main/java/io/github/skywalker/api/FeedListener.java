@@ -20,6 +20,20 @@ public interface FeedListener {
   default void onProgress(String group, FeedPosition position) throws Exception {}
 
   /**
+   * Called between the events if an operator has set the rows of one key back, with {@code
+   * restore-key}. No events describe these changes. Read the rows of that key again.
+   *
+   * <p>Default: returns false. {@link #onError} then gets {@code HISTORY_CHANGED}, unless the prefix
+   * of the subscription selects no event whose key begins with the restored key.
+   *
+   * @param restore has the restored key, as {@link Shard#indexOf} takes it, and no value
+   * @return whether the listener has taken care of the key, so that the events can continue
+   */
+  default boolean onRestored(FeedEvent restore) throws Exception {
+    return false;
+  }
+
+  /**
    * Called in a subscription to a type when one of its groups was deleted, with its unread events.
    * A named consumer also gets the deletions from the time when it was down, at least once, and
    * before the events of a new group with that name. In a restored cluster, any named consumer also

@@ -9,7 +9,7 @@ import java.util.Optional;
  * changes only the row with its key; a state that is read in a single page may have any events.
  * {@link #onEvent} gets exactly the changes that the loaded pages lack. {@link #onProgress} is
  * called only while the copy of a group is complete, and equals its state at that position. {@link
- * #onError} gets only {@code REFUSED}.
+ * #onError} gets only {@code REFUSED}. In place of {@link #onRestored}, the group is loaded again.
  *
  * <p>Thread: one call at a time. A call may block. An exception ends the subscription.
  */

@@ -92,7 +92,8 @@ public final class EventLog {
   }
 
   synchronized void append(
-      long instance, long millis, ByteString key, ByteString value, FeedOptions options) {
+      long instance, long millis, ByteString key, @Nullable ByteString ofEvent, FeedOptions options) {
+    ByteString value = ofEvent == null ? ByteString.EMPTY : ofEvent; // A restore has none.
     EventPosition before = newest();
     CRC32C content = new CRC32C();
     content.update(key.toByteArray());
@@ -109,6 +110,7 @@ public final class EventLog {
             .setMillis(millis)
             .setKey(key)
             .setValue(value)
+            .setIsRestore(ofEvent == null)
             .build();
     tail.add(event);
     if (tail.bytes() >= Math.min(BLOCK_BYTES, segmentLimit(options))) {

@@ -83,6 +83,12 @@ final class PendingEffects implements Effects {
   }
 
   @Override
+  public void announceRestore(byte[] key) {
+    requireExecution();
+    events.add(key, null);
+  }
+
+  @Override
   public boolean send(String group, byte[] command, int requiredVersion) {
     requireExecution();
     return isValid(group, command)

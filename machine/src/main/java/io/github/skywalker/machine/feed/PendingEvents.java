@@ -1,5 +1,6 @@
 package io.github.skywalker.machine.feed;
 
+import org.jspecify.annotations.Nullable;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.HeldBytes;
@@ -20,9 +21,10 @@ final class PendingEvents {
   /** The approximate memory of an event in the list, in addition to its bytes. */
   private static final int OVERHEAD_BYTES = 96;
 
-  private record Event(ByteString key, ByteString value) {
+  /** An event, or the restore of a key, which has no value. */
+  private record Event(ByteString key, @Nullable ByteString value) {
     int bytes() {
-      return key.size() + value.size();
+      return key.size() + (value == null ? 0 : value.size());
     }
   }
 
@@ -46,8 +48,8 @@ final class PendingEvents {
     return blocks.isEmpty() ? 0 : blocks.get(blocks.size() - 1).end;
   }
 
-  void add(byte[] key, byte[] value) {
-    Event event = new Event(ByteString.copyFrom(key), ByteString.copyFrom(value));
+  void add(byte[] key, byte @Nullable [] value) {
+    Event event = new Event(ByteString.copyFrom(key), value == null ? null : ByteString.copyFrom(value));
     newest.add(event);
     newestBytes += event.bytes();
     if (newestBytes + newest.size() * OVERHEAD_BYTES >= BLOCK_BYTES) {
@@ -59,7 +61,11 @@ final class PendingEvents {
     ByteBuffer encoded = ByteBuffer.allocate(newestBytes + newest.size() * 2 * Integer.BYTES);
     for (Event event : newest) {
       event.key.copyTo(encoded.putInt(event.key.size()));
-      event.value.copyTo(encoded.putInt(event.value.size()));
+      if (event.value == null) {
+        encoded.putInt(-1);
+      } else {
+        event.value.copyTo(encoded.putInt(event.value.size()));
+      }
     }
     blocks.add(new Block(store.hold(encoded.array()), inBlocks(), size()));
     newest.clear();
@@ -86,13 +92,14 @@ final class PendingEvents {
    *
    * @param log is written after each block
    */
-  void passTo(BiConsumer<ByteString, ByteString> receiver, EventLog log) throws IOException {
+  void passTo(BiConsumer<ByteString, @Nullable ByteString> receiver, EventLog log) throws IOException {
     for (Block block : blocks) {
       ByteBuffer encoded = ByteBuffer.wrap(block.content.read());
       block.content.release();
       for (int i = block.first; i < block.end; i++) {
         ByteString key = ByteString.copyFrom(encoded, encoded.getInt());
-        receiver.accept(key, ByteString.copyFrom(encoded, encoded.getInt()));
+        int length = encoded.getInt();
+        receiver.accept(key, length < 0 ? null : ByteString.copyFrom(encoded, length));
       }
       log.write();
     }

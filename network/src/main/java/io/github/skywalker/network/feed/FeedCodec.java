@@ -18,6 +18,13 @@ public final class FeedCodec {
     return new FeedPosition(position.getNumber(), position.getChecksum());
   }
 
+  static EventPosition positionOf(StoredEvent event) {
+    return EventPosition.newBuilder()
+        .setNumber(event.getNumber())
+        .setChecksum(event.getChecksum())
+        .build();
+  }
+
   static FeedEvent read(String group, StoredEvent event) {
     return new FeedEvent(
         group,

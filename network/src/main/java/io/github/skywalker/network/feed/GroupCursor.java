@@ -1,5 +1,8 @@
 package io.github.skywalker.network.feed;
 
+import io.github.skywalker.proto.StoredEvent;
+import com.google.protobuf.ByteString;
+import io.github.skywalker.api.FeedEvent;
 import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.FeedException;
@@ -226,9 +229,43 @@ final class GroupCursor {
       pages.received(events);
       return;
     }
+    for (int i = 0; i < events.getEventsCount(); i++) {
+      if (events.getEvents(i).getIsRestore()) {
+        passRestore(events.getEventsList().subList(0, i), events.getEvents(i));
+        return;
+      }
+    }
     watch.setAfter(events.getUpTo());
     queue.add(name, events.getEventsList(), events.getUpTo());
     await();
+  }
+
+  /** Passes on the restore of a key. The later events are asked for again. */
+  private void passRestore(List<StoredEvent> earlier, StoredEvent restore) {
+    if (pages != null) {
+      pages.restart(0);
+      return;
+    } else if (!earlier.isEmpty()) {
+      watch.setAfter(FeedCodec.positionOf(earlier.getLast()));
+      queue.add(name, earlier, watch.getAfter());
+    }
+    ByteString prefix = reader.selection.prefix();
+    boolean isSelected = prefix.startsWith(restore.getKey()) || restore.getKey().startsWith(prefix);
+    FeedEvent event = FeedCodec.read(name, restore);
+    queue.add(() -> {
+      boolean continues = queue.listener.onRestored(event) || !isSelected;
+      reader.onLoop(() -> {
+        if (continues) {
+          followFrom(FeedCodec.positionOf(restore));
+        } else {
+          refused(
+              Reason.HISTORY_CHANGED,
+              "an operator has restored a key at the position "
+                  + event.position()
+                  + ". Read the state again, or implement FeedListener.onRestored");
+        }
+      });
+    });
   }
 
   /* Errors. */

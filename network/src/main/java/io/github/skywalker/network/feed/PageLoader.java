@@ -168,7 +168,8 @@ final class PageLoader {
     EventPosition wanted = page.getNewest();
     List<StoredEvent> due = new ArrayList<>();
     for (StoredEvent event : events.getEventsList()) {
-      if (event.getNumber() == wanted.getNumber() && event.getChecksum() != wanted.getChecksum()) {
+      if ((event.getNumber() == wanted.getNumber() && event.getChecksum() != wanted.getChecksum())
+          || (event.getNumber() <= wanted.getNumber() && event.getIsRestore())) {
         restart(0);
         return;
       } else if (event.getNumber() <= wanted.getNumber() && isLoaded(event.getKey())) {

@@ -85,7 +85,7 @@ final class EventCursor {
         number = event.getNumber();
         checksum = event.getChecksum();
         readBytes += event.getSerializedSize();
-        if (prefix.isEmpty() || event.getKey().startsWith(prefix)) {
+        if (prefix.isEmpty() || event.getIsRestore() || event.getKey().startsWith(prefix)) {
           selected.accept(event);
         }
       }

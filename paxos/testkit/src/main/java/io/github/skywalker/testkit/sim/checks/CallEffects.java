@@ -87,6 +87,15 @@ final class CallEffects implements Effects {
   }
 
   @Override
+  public void announceRestore(byte[] key) {
+    requireCall();
+    if (ofNode != null) {
+      ofNode.announceRestore(key);
+    }
+    kept.add(new Effect(false, ByteString.copyFrom(key), ByteString.EMPTY));
+  }
+
+  @Override
   public boolean send(String group, byte[] command, int requiredVersion) {
     return send(
         ByteString.copyFromUtf8(group),
