@@ -10,4 +10,8 @@ module io.github.skywalker.machine.tables {
   requires static org.jspecify;
 
   exports io.github.skywalker.machine.tables;
+  exports io.github.skywalker.machine.tables.undo to
+      io.github.skywalker.api.records,
+      io.github.skywalker.paxos.admin,
+      io.github.skywalker.paxos.tool;
 }

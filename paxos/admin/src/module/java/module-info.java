@@ -23,6 +23,8 @@ module io.github.skywalker.paxos.admin {
       io.github.skywalker.paxos.tool;
 
   provides io.github.skywalker.api.NodeExtension with
+      io.github.skywalker.paxos.admin.data.FailedRecords,
       io.github.skywalker.paxos.admin.data.LoadExtension,
-      io.github.skywalker.paxos.admin.data.StateExtension;
+      io.github.skywalker.paxos.admin.data.StateExtension,
+      io.github.skywalker.paxos.admin.data.UndoExtension;
 }

@@ -23,8 +23,8 @@ public interface FeedListener {
    * Called between the events if an operator has set the rows of one key back, with {@code
    * restore-key}. No events describe these changes. Read the rows of that key again.
    *
-   * <p>Default: returns false. {@link #onError} then gets {@code HISTORY_CHANGED}, unless the prefix
-   * of the subscription selects no event whose key begins with the restored key.
+   * <p>Default: returns false. {@link #onError} then gets {@code HISTORY_CHANGED}, unless the
+   * prefix of the subscription selects no event whose key begins with the restored key.
    *
    * @param restore has the restored key, as {@link Shard#indexOf} takes it, and no value
    * @return whether the listener has taken care of the key, so that the events can continue

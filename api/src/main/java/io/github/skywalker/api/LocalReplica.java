@@ -40,6 +40,12 @@ public interface LocalReplica {
   int group();
 
   /**
+   * Returns the {@linkplain MachineTypes#describe description} of a machine's types in the release
+   * of this node, if it has one. Unlike a read, it also works while the machines have stopped.
+   */
+  Optional<String> describeTypes(int machine);
+
+  /**
    * Proposes a command of an operator's tool at this replica. It enters the log as {@link
    * Validity#VALID} without the {@link CommandCheck}. So a machine can have commands that its check
    * refuses to all clients and messages. The node does not repeat the proposal.

@@ -92,7 +92,11 @@ public final class EventLog {
   }
 
   synchronized void append(
-      long instance, long millis, ByteString key, @Nullable ByteString ofEvent, FeedOptions options) {
+      long instance,
+      long millis,
+      ByteString key,
+      @Nullable ByteString ofEvent,
+      FeedOptions options) {
     ByteString value = ofEvent == null ? ByteString.EMPTY : ofEvent; // A restore has none.
     EventPosition before = newest();
     CRC32C content = new CRC32C();

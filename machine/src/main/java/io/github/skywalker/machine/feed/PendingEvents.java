@@ -1,6 +1,5 @@
 package io.github.skywalker.machine.feed;
 
-import org.jspecify.annotations.Nullable;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.HeldBytes;
@@ -9,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The events of the value that is being executed. The newest ones are in a list, and the others in
@@ -49,7 +49,8 @@ final class PendingEvents {
   }
 
   void add(byte[] key, byte @Nullable [] value) {
-    Event event = new Event(ByteString.copyFrom(key), value == null ? null : ByteString.copyFrom(value));
+    Event event =
+        new Event(ByteString.copyFrom(key), value == null ? null : ByteString.copyFrom(value));
     newest.add(event);
     newestBytes += event.bytes();
     if (newestBytes + newest.size() * OVERHEAD_BYTES >= BLOCK_BYTES) {
@@ -92,7 +93,8 @@ final class PendingEvents {
    *
    * @param log is written after each block
    */
-  void passTo(BiConsumer<ByteString, @Nullable ByteString> receiver, EventLog log) throws IOException {
+  void passTo(BiConsumer<ByteString, @Nullable ByteString> receiver, EventLog log)
+      throws IOException {
     for (Block block : blocks) {
       ByteBuffer encoded = ByteBuffer.wrap(block.content.read());
       block.content.release();

@@ -1,10 +1,9 @@
 package io.github.skywalker.network.feed;
 
-import io.github.skywalker.proto.StoredEvent;
-import com.google.protobuf.ByteString;
-import io.github.skywalker.api.FeedEvent;
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.ByteString;
+import io.github.skywalker.api.FeedEvent;
 import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.FeedException.Reason;
 import io.github.skywalker.api.FeedPosition;
@@ -15,6 +14,7 @@ import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.FeedCall;
 import io.github.skywalker.proto.FeedPoll;
 import io.github.skywalker.proto.FeedResults.Result;
+import io.github.skywalker.proto.StoredEvent;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

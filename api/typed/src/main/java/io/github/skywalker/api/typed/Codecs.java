@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,6 +108,12 @@ public final class Codecs<C, Q, R> {
   /** Returns codecs whose refusals carry their {@linkplain RefusedException#reason() values}. */
   public Codecs<C, Q, R> withRefusals(RefusalCodec values) {
     return new Codecs<>(commands, queries, results, resultPrefix, refusalPrefix, types, values);
+  }
+
+  /** Returns codecs whose codec of commands is changed by a function. */
+  public Codecs<C, Q, R> withCommands(UnaryOperator<Codec<C>> change) {
+    return new Codecs<>(
+        change.apply(commands), queries, results, resultPrefix, refusalPrefix, types, refusals);
   }
 
   /** Returns codecs for one machine, whose check runs at the same time as its other calls. */

@@ -28,6 +28,12 @@ public final class RefusedException extends RuntimeException {
    */
   public static final String WRONG_KEY = "Wrong key: ";
 
+  /**
+   * The start of the message if a command has come while an operator restores its key. The command
+   * can be repeated.
+   */
+  public static final String BEING_RESTORED = "An operator is restoring ";
+
   private final transient @Nullable Object reason;
 
   /** Null in an exception that version 0.6.0 has serialized. */

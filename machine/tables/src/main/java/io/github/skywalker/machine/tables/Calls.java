@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.base.Suppliers;
 import com.google.common.primitives.Bytes;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
@@ -16,6 +17,8 @@ import io.github.skywalker.api.records.Query;
 import io.github.skywalker.api.records.Result;
 import io.github.skywalker.api.records.Service;
 import io.github.skywalker.api.typed.RefusedException;
+import io.github.skywalker.machine.tables.undo.Note;
+import io.github.skywalker.machine.tables.undo.Restore;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +53,10 @@ final class Calls {
   final Declarations declared;
 
   final Scopes scopes;
+  final KeyNotes notes;
+  final RestoreJob restores;
+
+  private final Supplier<Jobs> jobs;
 
   int groupVersion;
 
@@ -61,16 +69,24 @@ final class Calls {
   /** The size of the changes that the timers of the present wake-up have made or tried. */
   private long wakeUpBytes;
 
-  /** False if the last timer that was due lay in a deleted range. */
+  /** False if the last timer that was due lay in a deleted range, or waits for a restore. */
   private boolean hasFired;
 
   Calls(Declarations declared) {
     this.declared = declared;
     this.scopes = new Scopes(declared);
+    this.notes = new KeyNotes(declared);
+    this.restores = new RestoreJob(declared, this);
+    this.jobs = Suppliers.memoize(() -> declared.jobs().with(restores));
   }
 
   Service service() {
     return declared.service();
+  }
+
+  /** Thread: any. */
+  Jobs jobs() {
+    return jobs.get();
   }
 
   Transaction present() {
@@ -82,9 +98,29 @@ final class Calls {
 
   Result execute(Command<?> command, Execution execution, Store store) {
     groupVersion = execution.version();
-    declared.service().requireVersion(command, groupVersion);
     Transaction transaction = new Transaction(store, groupVersion, causeOf(execution));
+    if (command instanceof Restore.Step step) {
+      return new RestoreSteps(declared, this).execute(step, execution, transaction);
+    }
+    declared.service().requireVersion(command, groupVersion);
     transaction.scope = scopes.of(command, groupVersion);
+    notes.begin(transaction.scope.key(), execution.time().toEpochMilli());
+    try {
+      restores.admit(transaction);
+      Result result = execute(command, execution, transaction);
+      notes.end(execution, null);
+      return result;
+    } catch (RuntimeException failed) {
+      notes.end(
+          execution,
+          failed instanceof RefusedException
+              ? String.valueOf(failed.getMessage())
+              : failed.toString());
+      throw failed;
+    }
+  }
+
+  private Result execute(Command<?> command, Execution execution, Transaction transaction) {
     present = transaction;
     try {
       Result result = declared.execute(command);
@@ -101,7 +137,7 @@ final class Calls {
   }
 
   Result answer(Query<?> query, Store store) {
-    Transaction transaction = new Transaction(store, groupVersion, null);
+    Transaction transaction = new Transaction(restores.forQueries(store), groupVersion, null);
     transaction.scope = scopes.of(query, groupVersion);
     present = transaction;
     try {
@@ -113,10 +149,20 @@ final class Calls {
 
   void takeReply(MessageReply reply, Execution execution, Store store) {
     groupVersion = execution.version();
-    Transaction transaction = new Transaction(store, groupVersion, causeOf(execution));
+    if (restores.admit(reply, store)) {
+      executeReply(reply, causeOf(execution), store);
+    }
+  }
+
+  void executeReply(MessageReply reply, Transaction.Cause cause, Store store) {
+    Transaction transaction = new Transaction(store, groupVersion, cause);
     transaction.scope = scopes.ofKey(reply.keys().flatMap(MessageKeys::sender), groupVersion);
     transaction.isReply = true;
+    notes.begin(transaction.scope.key(), cause.time().toEpochMilli());
+    byte[] command = reply.command().clone(); // The function owns the array.
+    notes.message(Note.Step.ANSWERED, reply.target(), command);
     change(transaction, () -> declared.replies().take(reply));
+    notes.end(Note.Cause.REPLY, reply.target(), command, null);
   }
 
   /** Deletes all rows and timers of a key in the present call. */
@@ -132,9 +178,9 @@ final class Calls {
     }
   }
 
-  private static Transaction.Cause causeOf(Execution execution) {
+  private Transaction.Cause causeOf(Execution execution) {
     return new Transaction.Cause(
-        execution.time(), execution.effects(), execution.sender(), execution.format());
+        execution.time(), execution.effects(), execution.sender(), execution.format(), notes);
   }
 
   private void change(Transaction transaction, Runnable function) {
@@ -151,7 +197,7 @@ final class Calls {
   Optional<Instant> wakeUpTime(Store store) {
     Optional<Instant> timer =
         nextDue(store).map(due -> Instant.ofEpochMilli(Layout.millisOfDue(due)));
-    Optional<Instant> step = declared.jobs().nextStep(store, groupVersion);
+    Optional<Instant> step = jobs().nextStep(store, groupVersion);
     return step.isEmpty() || (timer.isPresent() && timer.get().isBefore(step.get())) ? timer : step;
   }
 
@@ -167,7 +213,7 @@ final class Calls {
    *     next instance.
    */
   boolean wakeUp(Instant time, Effects effects, int format, Steps steps) throws Exception {
-    Transaction.Cause cause = new Transaction.Cause(time, effects, Optional.empty(), format);
+    Transaction.Cause cause = new Transaction.Cause(time, effects, Optional.empty(), format, notes);
     Map<String, FiredTimers> byName = new TreeMap<>();
     DueTimers ahead = new DueTimers(time.toEpochMilli());
     wakeUpBytes = 0;
@@ -185,6 +231,7 @@ final class Calls {
         }
       } catch (RefusedException refusal) {
         effects.rollBack(savepoint);
+        notes.end(Note.Cause.TIMER, "", timer, String.valueOf(refusal.getMessage()));
         steps.change(store -> postpone(timer, new Transaction(store, groupVersion, cause, ahead)));
         String reason = String.valueOf(refusal.getMessage());
         byName.merge(name, new FiredTimers(name, 0, 1, reason), FiredTimers::plus);
@@ -203,7 +250,7 @@ final class Calls {
       }
     }
     if (due == null) {
-      declared.jobs().step(cause, groupVersion, steps);
+      jobs().step(cause, groupVersion, steps);
     }
     return due != null && format >= 9;
   }
@@ -215,15 +262,28 @@ final class Calls {
 
   private void fire(byte[] timer, Transaction transaction) {
     Declarations.Stored found = declared.timersOf(timer);
+    byte[] key = notes.sourceIn(groupVersion).isPresent() ? notes.keyOf(timer) : null;
+    long now = transaction.cause().time().toEpochMilli();
+    if (key != null
+        && restores.lockOn(key, transaction.stored) != null
+        && transaction.store.get(timer) != null) {
+      hasFired = false;
+      var _ = transaction.setTimer(timer, now + RestoreJob.TIMER_DELAY_MILLIS);
+      transaction.finish();
+      return;
+    }
+    notes.begin(key, now);
     hasFired = transaction.setTimer(timer, null);
     try {
       if (!hasFired) {
+        notes.endSilently();
         transaction.finish();
         return;
       }
       change(
           transaction,
           () -> requireNonNull(found.timers()).fire(found.form(), timer, groupVersion));
+      notes.end(Note.Cause.TIMER, "", timer, null);
     } catch (ChangedValueException ofEventOrMessage) {
       throw new RefusedException(String.valueOf(ofEventOrMessage.getMessage()));
     } finally {

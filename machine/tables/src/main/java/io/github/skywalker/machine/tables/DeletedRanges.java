@@ -1,7 +1,5 @@
 package io.github.skywalker.machine.tables;
 
-import com.google.common.primitives.Bytes;
-import com.google.common.primitives.Longs;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -14,14 +12,25 @@ import org.jspecify.annotations.Nullable;
  * survivors at once. Thread: apply loop.
  */
 final class DeletedRanges {
-  /** The keys from one key up to another, which is excluded. */
-  record Deleted(byte[] from, byte[] to, long number) {
+  /**
+   * The keys from one key up to another, which is excluded.
+   *
+   * @param firstMillis the time of the earliest deletion that it has absorbed, for the history
+   * @param lastMillis the time of its own deletion
+   */
+  record Deleted(byte[] from, byte[] to, long number, long firstMillis, long lastMillis) {
     private static Deleted of(Entry entry) {
-      byte[] value = entry.value();
+      ByteBuffer value = ByteBuffer.wrap(entry.value());
       return new Deleted(
-          Arrays.copyOfRange(value, Long.BYTES, value.length),
+          Arrays.copyOfRange(entry.value(), 3 * Long.BYTES, value.limit()),
           Arrays.copyOfRange(entry.key(), 1, entry.key().length),
-          Longs.fromByteArray(value));
+          value.getLong(),
+          value.getLong(),
+          value.getLong());
+    }
+
+    private Deleted part(byte[] start, byte[] end) {
+      return new Deleted(start, end, number, firstMillis, lastMillis);
     }
 
     /** Returns the key of the mark of a survivor. The marks sort like their entries. */
@@ -117,26 +126,30 @@ final class DeletedRanges {
 
   /** Hides the entries of some keys, including the survivors of earlier ranges. */
   void add(Transaction transaction, byte[] from, byte[] to) {
+    long firstMillis = transaction.cause().time().toEpochMilli();
     for (Deleted earlier = overlapping(from, to, false);
         earlier != null;
         earlier = overlapping(from, to, false)) {
+      firstMillis = Math.min(firstMillis, earlier.firstMillis);
       keepFrom(transaction, earlier, to);
       if (Layout.isBefore(earlier.from, from)) {
-        write(transaction, new Deleted(earlier.from, from, earlier.number));
+        write(transaction, earlier.part(earlier.from, from));
       }
       byte[] firstMark = earlier.mark(Layout.higher(from, earlier.from));
       byte[] endOfMarks = earlier.mark(Layout.lower(to, earlier.to));
       if (!stored.page(firstMark, endOfMarks, false, 1).entries().isEmpty()) {
-        addNumbered(transaction, firstMark, endOfMarks);
+        addNumbered(transaction, firstMark, endOfMarks, firstMillis);
       }
     }
-    addNumbered(transaction, from, to);
+    addNumbered(transaction, from, to, firstMillis);
+    transaction.cause().notes().deletedRange(from);
   }
 
-  private void addNumbered(Transaction transaction, byte[] from, byte[] to) {
+  private void addNumbered(Transaction transaction, byte[] from, byte[] to, long firstMillis) {
+    long now = transaction.cause().time().toEpochMilli();
     Progress before = Progress.of(stored);
     Progress progress = before == null ? new Progress(0, 0) : before;
-    write(transaction, new Deleted(from, to, progress.ranges));
+    write(transaction, new Deleted(from, to, progress.ranges, firstMillis, now));
     var _ =
         stored.replace(
             Layout.DELETION, new Progress(progress.ranges + 1, progress.entries).toBytes());
@@ -146,7 +159,7 @@ final class DeletedRanges {
   /** Drops the part of a range before a key, which may be all of it. */
   void keepFrom(Transaction transaction, Deleted range, byte[] key) {
     if (Layout.isBefore(key, range.to)) {
-      write(transaction, new Deleted(key, range.to, range.number));
+      write(transaction, range.part(key, range.to));
     } else {
       transaction.setRecordOfDeletion(Layout.deleted(range.to), null);
       found = null;
@@ -155,7 +168,13 @@ final class DeletedRanges {
 
   private void write(Transaction transaction, Deleted range) {
     transaction.setRecordOfDeletion(
-        Layout.deleted(range.to), Bytes.concat(Longs.toByteArray(range.number), range.from));
+        Layout.deleted(range.to),
+        ByteBuffer.allocate(3 * Long.BYTES + range.from.length)
+            .putLong(range.number)
+            .putLong(range.firstMillis)
+            .putLong(range.lastMillis)
+            .put(range.from)
+            .array());
     found = null;
   }
 }

@@ -150,7 +150,8 @@ final class IndexEntries implements RowOrder {
     return forms.last.keys.withPrefix(prefixOfRowsWith(bound));
   }
 
-  private byte[] startOf(byte[] entry) {
+  /** Returns an entry without the key of its row. */
+  byte[] startOf(byte[] entry) {
     byte[] start = forms.last.keys.firstFields(entry, startFields);
     checkState(start != null, "The index \"%s\" has an entry of another type", name);
     return start;

@@ -4,9 +4,11 @@ import static com.google.common.base.Preconditions.checkState;
 
 import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.machine.tables.IndexEntries.Decoded;
+import io.github.skywalker.machine.tables.undo.Restore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +76,7 @@ final class Indexes {
       byte[] removed = before == null ? null : index.formerEntryOf(before);
       byte[] added = after == null ? null : index.entryOf(after);
       if (isDeleted || !Arrays.equals(removed, added)) {
-        if (added != null && index.rivalOf(transaction, added) != null) {
+        if (added != null && !transaction.isRestore && index.rivalOf(transaction, added) != null) {
           throw new RefusedException(
               "The unique index \"" + index.name + "\" has another row with this value");
         }
@@ -94,6 +96,33 @@ final class Indexes {
       }
     });
     return result;
+  }
+
+  /**
+   * Returns the values that a row of the active form would have in unique indexes.
+   *
+   * @throws RefusedException if the function of an index cannot take the row
+   */
+  List<Restore.Claim> claimsOf(Transaction transaction, Form active, Entry row) {
+    List<Restore.Claim> claims = new ArrayList<>();
+    for (IndexEntries index : all) {
+      byte[] entry;
+      try {
+        boolean exists = index.existsIn(transaction.version);
+        entry = exists ? entryOf(index, decode(active, row, transaction.version)) : null;
+      } catch (IllegalStateException unfit) {
+        throw new RefusedException("A row cannot be restored. " + unfit.getMessage());
+      }
+      if (entry != null && index.isUnique) {
+        Optional<byte[]> rival = Optional.ofNullable(index.rivalOf(transaction, entry));
+        claims.add(
+            new Restore.Claim(
+                index.name,
+                index.startOf(entry),
+                rival.flatMap(key -> Optional.ofNullable(table.last.keyIn(active, key)))));
+      }
+    }
+    return claims;
   }
 
   /** Deletes the entries of a stored row. */

@@ -22,6 +22,11 @@ interface Job {
     return isPending(stored, version);
   }
 
+  /** Returns whether the other jobs must wait now. It may depend only on the state. */
+  default boolean excludesOthers(Store stored) {
+    return false;
+  }
+
   /** Does a bounded part of the work. The caller finishes the transaction. */
   void step(Transaction transaction);
 

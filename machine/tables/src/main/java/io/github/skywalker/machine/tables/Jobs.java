@@ -4,6 +4,7 @@ import com.google.common.primitives.Longs;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Runs the {@link Job}s of a machine in its wake-ups, so that all replicas make each step between
@@ -22,6 +23,11 @@ final class Jobs {
 
   Jobs(List<Job> all) {
     this.all = all;
+  }
+
+  /** Returns these jobs and a further one. */
+  Jobs with(Job last) {
+    return new Jobs(Stream.concat(all.stream(), Stream.of(last)).toList());
   }
 
   /** Returns the time of the next steps; empty if no job is pending. */
@@ -54,7 +60,9 @@ final class Jobs {
     if (steps.read(stored -> nextStep(stored, version)).map(time::isBefore).orElse(true)) {
       return;
     }
-    for (Job job : all) {
+    Optional<Job> alone =
+        steps.read(stored -> all.stream().filter(job -> job.excludesOthers(stored)).findFirst());
+    for (Job job : alone.map(List::of).orElse(all)) {
       if (steps.read(stored -> job.canStep(stored, version, cause.format()))) {
         steps.change(stored -> {
           Transaction transaction = new Transaction(stored, version, cause);

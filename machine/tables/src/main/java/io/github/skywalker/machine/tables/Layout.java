@@ -19,11 +19,16 @@ import java.util.regex.Pattern;
  * 'd' time 't' name 0 fields nothing; sorts the timers by their times
  * 'n'                        the first key that begins with 'd'
  * 'h'                        the {@link Digest}; only in RocksDB
- * 'x' end                    the number and the start of one of the {@link DeletedRanges}
+ * 'x' end                    the number, times and start of one of the {@link DeletedRanges}
  * 'w' number key             nothing; marks an entry that was written after that deletion
  * 'y'                        the {@link DeletedRanges.Progress}
  * 'f'                        the {@link Filling.Progress}
  * 'p'                        the time of the next step of the {@link Jobs}
+ * 'v'                        the {@link RestoreLock}
+ * 'v' 1                      the id and the time of the last restore that was decided
+ * 'v' 2 number               a reply that waits for a restore
+ * 'u' key                    1 and the value that a restore will write, or 0 for none
+ * 'o' key                    the same for the value of an entry before that restore
  * 'm'                        the {@link Conversion.Progress}
  * 's'                        the description of the types that have written an imported state
  * </pre>
@@ -49,6 +54,12 @@ final class Layout {
   static final byte[] DELETION = {'y'};
   static final byte[] FILLING = {'f'};
   static final byte[] NEXT_STEP = {'p'};
+  static final byte[] RESTORE = {'v'};
+  static final byte[] LAST_RESTORE = {'v', 1};
+  static final byte[] WAITING_REPLIES = {'v', 2};
+  static final byte[] STAGED = {'u'};
+  static final byte[] STAGED_END = {'u' + 1};
+  static final byte[] SAVED = {'o'};
   static final byte[] IMPORTED_TYPES = {'s'};
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
@@ -94,6 +105,7 @@ final class Layout {
         || Arrays.equals(key, DELETION)
         || Arrays.equals(key, FILLING)
         || Arrays.equals(key, NEXT_STEP)
+        || (key.length > 0 && (key[0] == RESTORE[0] || key[0] == STAGED[0] || key[0] == SAVED[0]))
         || Arrays.equals(key, IMPORTED_TYPES);
   }
 
@@ -112,6 +124,10 @@ final class Layout {
 
   static boolean isIndex(byte[] key) {
     return key[0] == INDEX;
+  }
+
+  static boolean isRow(byte[] key) {
+    return key[0] == ROW;
   }
 
   static boolean isTimer(byte[] key) {
@@ -160,6 +176,23 @@ final class Layout {
 
   static byte[] keyOfSurvivor(byte[] mark) {
     return Arrays.copyOfRange(mark, 1 + Long.BYTES, mark.length);
+  }
+
+  static byte[] staged(byte[] key) {
+    return Bytes.concat(STAGED, key);
+  }
+
+  static byte[] saved(byte[] key) {
+    return Bytes.concat(SAVED, key);
+  }
+
+  /** Reverses {@link #staged} and {@link #saved}. */
+  static byte[] withoutKind(byte[] key) {
+    return Arrays.copyOfRange(key, 1, key.length);
+  }
+
+  static byte[] waitingReply(long number) {
+    return ByteBuffer.allocate(2 + Long.BYTES).put(WAITING_REPLIES).putLong(number).array();
   }
 
   /** Returns the key that immediately follows a key. */

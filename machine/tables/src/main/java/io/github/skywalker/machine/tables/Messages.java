@@ -99,8 +99,7 @@ public final class Messages<C extends Command<?>> {
     if (bytes.length > Effects.MAX_MESSAGE_BYTES || !keys.fit()) {
       throw new RefusedException("A message exceeds 64 KiB, or its key 16 KiB; send a smaller one");
     }
-    if (!cause
-        .effects()
+    if (!new RefusingEffects(cause.effects(), cause.notes())
         .sendToKey(target, keys, bytes, service.versionOf(command), transaction.isReply)) {
       throw new RefusedException(
           "A message to \""

@@ -6,6 +6,7 @@ import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.FiredTimers;
+import io.github.skywalker.api.HistorySource;
 import io.github.skywalker.api.MachineTypes;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.records.Command;
@@ -58,7 +59,10 @@ public final class RocksTableMachine extends RocksMachine<Command<?>, Query<?>, 
   }
 
   private RocksTableMachine(RocksDatabase database, TableMachine machine) {
-    super(database, machine.service().codecs(), new CheckpointsOfMemory());
+    super(
+        database,
+        machine.service().codecs().withCommands(RestoreSteps.WithSteps::new),
+        new CheckpointsOfMemory());
     this.machine = machine;
     this.calls = machine.calls;
   }
@@ -155,6 +159,11 @@ public final class RocksTableMachine extends RocksMachine<Command<?>, Query<?>, 
   @Override
   public Optional<FeedOptions> feedOptions() {
     return machine.feedOptions();
+  }
+
+  @Override
+  public Optional<HistorySource> historySource() {
+    return machine.historySource();
   }
 
   @Override

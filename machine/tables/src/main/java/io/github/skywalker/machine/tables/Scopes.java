@@ -6,6 +6,7 @@ import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.records.Command;
 import io.github.skywalker.api.records.Query;
 import io.github.skywalker.api.records.ShardKey;
+import io.github.skywalker.api.typed.RefusedException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,23 @@ final class Scopes {
       return KeyScope.ALL;
     }
     return key.isPresent() ? new KeyScope.OfKey(declaration().type(), key.get()) : ofGroup();
+  }
+
+  /** Returns the scope of a request of the tool. */
+  KeyScope ofRestore(byte[] key, int version) {
+    if (!hasKeyIn(version)) {
+      throw new RefusedException("The service declares no key in the version of this group");
+    }
+    try {
+      return ofRequest(Optional.of(key), version);
+    } catch (IllegalArgumentException otherType) {
+      throw new RefusedException("The key does not have the type " + declaration().type());
+    }
+  }
+
+  /** Returns whether a key belongs to this group. */
+  boolean owns(byte[] key) {
+    return ofGroup().owns(key);
   }
 
   /** Returns the scope of a timer in its last form. */

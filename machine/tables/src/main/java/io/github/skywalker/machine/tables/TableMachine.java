@@ -7,6 +7,7 @@ import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.FiredTimers;
+import io.github.skywalker.api.HistorySource;
 import io.github.skywalker.api.MachineTypes;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.Shard;
@@ -69,7 +70,7 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
 
   /** Creates an empty machine for the commands and queries of a service. */
   protected TableMachine(Service service) {
-    super(service.codecs());
+    super(service.codecs().withCommands(RestoreSteps.WithSteps::new));
     this.declared = new Declarations(getClass(), service);
     this.calls = new Calls(declared);
     this.storedRows = new StoredRows(declared, calls);
@@ -207,7 +208,7 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
    * RefusedException} for an event above {@link Effects#MAX_EVENT_BYTES}.
    */
   protected final Effects effects() {
-    return new RefusingEffects(calls.present().cause().effects());
+    return new RefusingEffects(calls.present().cause().effects(), calls.notes);
   }
 
   /** Returns the {@linkplain Execution#sender group that has sent} the present command. */
@@ -248,6 +249,11 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
             return reader.apply(memory);
           }
         });
+  }
+
+  @Override
+  public final Optional<HistorySource> historySource() {
+    return calls.notes.sourceIn(calls.groupVersion);
   }
 
   @Override

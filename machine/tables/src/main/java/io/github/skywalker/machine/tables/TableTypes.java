@@ -1,13 +1,16 @@
 package io.github.skywalker.machine.tables;
 
 import io.github.skywalker.api.MachineTypes;
+import io.github.skywalker.api.records.Query;
+import io.github.skywalker.api.records.Result;
+import io.github.skywalker.machine.tables.undo.Restore;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /** The types of a {@link TableMachine}, with the store that has its rows. */
-abstract class TableTypes implements MachineTypes, StoredEntries {
+abstract class TableTypes implements MachineTypes, StoredEntries, Restore.Reads {
   private static final int PAGE_ENTRIES = 128;
 
   private final StoredRows rows;
@@ -25,7 +28,7 @@ abstract class TableTypes implements MachineTypes, StoredEntries {
 
   /** Passes on the entries that a query would see. Returns whether the reader has taken all. */
   static boolean scan(Store stored, byte[] from, byte[] to, BiPredicate<byte[], byte[]> reader) {
-    Store store = new VisibleEntries(stored);
+    Store store = new VisibleEntries(FormerEntries.forReaders(stored));
     for (byte[] next = from; Layout.isBefore(next, to); ) {
       Store.Page page = store.page(next, to, false, PAGE_ENTRIES);
       for (Entry entry : page.entries()) {
@@ -41,6 +44,11 @@ abstract class TableTypes implements MachineTypes, StoredEntries {
   @Override
   public Optional<Label> labelOf(boolean isQuery, byte[] request) {
     return rows.declared().service().types().labelOf(isQuery, request);
+  }
+
+  @Override
+  public Result answer(Query<?> query) {
+    return read(store -> new RestoreReads(rows.declared(), rows.calls()).answer(query, store));
   }
 
   @Override
@@ -71,6 +79,6 @@ abstract class TableTypes implements MachineTypes, StoredEntries {
 
   @Override
   public Optional<String> conversion() {
-    return rows.declared().jobs().describe();
+    return rows.calls().jobs().describe();
   }
 }

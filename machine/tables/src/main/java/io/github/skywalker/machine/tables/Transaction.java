@@ -1,6 +1,7 @@
 package io.github.skywalker.machine.tables;
 
 import static com.google.common.base.Preconditions.checkState;
+import static java.util.Objects.requireNonNull;
 
 import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Effects;
@@ -28,7 +29,8 @@ final class Transaction {
   private static final byte[] NOTHING = {};
 
   /** The circumstances of a call that may change the state, as in an {@link Execution}. */
-  record Cause(Instant time, Effects effects, Optional<String> sender, int format) {}
+  record Cause(
+      Instant time, Effects effects, Optional<String> sender, int format, KeyNotes notes) {}
 
   /** All entries, including those of deleted ranges. */
   final Store stored;
@@ -43,6 +45,9 @@ final class Transaction {
 
   /** Whether the call takes the reply to a message, and so cannot be refused. */
   boolean isReply;
+
+  /** Whether the call writes the rows of a restore, which are unique only when all are written. */
+  boolean isRestore;
 
   /** Null until it is needed. */
   private Conversion.@Nullable Progress progress;
@@ -104,21 +109,34 @@ final class Transaction {
   boolean setRow(byte[] key, byte @Nullable [] value) {
     byte[] mark = markOf(key);
     count(ENTRY_BYTES + key.length + (value == null ? 0L : value.length) + bytesOf(mark));
-    return updateMark(mark, replace(key, value), value != null);
+    return noteChange(key, mark, replace(key, value), value);
   }
 
   /** Sets a timer, or cancels it if the time is null. Returns whether readers have seen it. */
   boolean setTimer(byte[] key, @Nullable Long millis) {
     byte[] mark = markOf(key);
     count(ENTRIES_OF_TIMER * (ENTRY_BYTES + key.length + 1L + Long.BYTES) + bytesOf(mark));
-    byte[] former = replace(key, millis == null ? null : Longs.toByteArray(millis));
+    byte[] value = millis == null ? null : Longs.toByteArray(millis);
+    byte[] former = replace(key, value);
     if (former != null) {
       replaceDue(Layout.due(Longs.fromByteArray(former), key), null);
     }
     if (millis != null) {
       replaceDue(Layout.due(millis, key), NOTHING);
     }
-    return updateMark(mark, former, millis != null);
+    return noteChange(key, mark, former, value);
+  }
+
+  /** Updates the mark and the history. Returns whether readers have seen the former value. */
+  private boolean noteChange(
+      byte[] key, byte @Nullable [] mark, byte @Nullable [] former, byte @Nullable [] value) {
+    boolean wasSeen = updateMark(mark, former, value != null);
+    KeyNotes notes = cause().notes();
+    if (former != null && !wasSeen) {
+      notes.removed(key, former, requireNonNull(store.deleted.containing(key)));
+    }
+    notes.changed(key, wasSeen ? former : null, value);
+    return wasSeen;
   }
 
   /** Returns the mark that an entry needs to be seen; null outside the deleted ranges. */

@@ -49,7 +49,9 @@ record DataRoutes(Node node, AuditLog audit) {
     Arguments arguments = new Arguments(given);
     QueryStringEncoder audited = new QueryStringEncoder(address.path());
     for (String name : operation.parameters()) {
-      arguments.all(name).forEach(value -> audited.addParam(name, value));
+      if (operation.isAudited(name)) {
+        arguments.all(name).forEach(value -> audited.addParam(name, value));
+      }
     }
     audit.action(caller, new QueryStringDecoder(audited.toString()));
     return CompletableFuture.supplyAsync(

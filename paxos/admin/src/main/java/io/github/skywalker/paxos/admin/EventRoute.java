@@ -99,7 +99,7 @@ final class EventRoute {
   private static final class Batch implements FeedListener {
     private final boolean waitsForEvents;
     private final CompletableFuture<Boolean> isDue = new CompletableFuture<>();
-    private final List<FeedEvent> events = new ArrayList<>();
+    private final List<Map<String, Object>> events = new ArrayList<>();
     private @Nullable FeedPosition upTo;
 
     Batch(boolean waitsForEvents) {
@@ -124,8 +124,15 @@ final class EventRoute {
 
     @Override
     public synchronized void onEvent(FeedEvent event) {
-      events.add(event);
+      events.add(json(event));
       upTo = event.position();
+    }
+
+    @Override
+    public synchronized boolean onRestored(FeedEvent restore) {
+      onEvent(restore);
+      events.getLast().put("restored", true);
+      return true;
     }
 
     @Override
@@ -143,9 +150,7 @@ final class EventRoute {
       return upTo == null
           ? Response.error(
               SERVICE_UNAVAILABLE, "The group has not answered within " + WAIT_SECONDS + " s.")
-          : Response.json(
-              OK,
-              Map.of("position", upTo, "events", events.stream().map(EventRoute::json).toList()));
+          : Response.json(OK, Map.of("position", upTo, "events", List.copyOf(events)));
     }
   }
 }

@@ -83,6 +83,14 @@ public record ReplicaCalls(
   }
 
   @Override
+  public Optional<String> describeTypes(int machine) {
+    return groups.find(group).applier().machines().inOrderOfOptions().stream()
+        .filter(each -> each.machineId() == machine)
+        .findFirst()
+        .flatMap(each -> each.machineTypes().map(types -> types.describe(each.version())));
+  }
+
+  @Override
   public CompletableFuture<ProposeResult> proposeAsOperator(int machine, byte[] command) {
     return groups.find(group).proposals().proposeAsOperator(machine, command);
   }

@@ -56,6 +56,10 @@ public final class AdminAccess implements Transport {
     return client().call(request);
   }
 
+  boolean hasToken() {
+    return tokenFile != null;
+  }
+
   AdminClient client() throws IOException {
     if (client == null) {
       List<URI> all =

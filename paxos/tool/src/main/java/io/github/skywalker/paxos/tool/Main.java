@@ -84,6 +84,8 @@ public final class Main {
         .addSubcommand(new TablesCommand())
         .addSubcommand(new RowsCommand())
         .addSubcommand(new TopCommand())
+        .addSubcommand(new HistoryCommand())
+        .addSubcommand(new RestoreKeyCommand(user))
         .addSubcommand(new WatchCommand())
         .addSubcommand(new LeadersCommand())
         .addSubcommand(new ImportCommand())

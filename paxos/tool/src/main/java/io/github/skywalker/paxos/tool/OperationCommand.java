@@ -1,12 +1,14 @@
 package io.github.skywalker.paxos.tool;
 
 import com.google.gson.GsonBuilder;
+import com.google.gson.JsonObject;
 import io.github.skywalker.paxos.operations.Report;
 import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.operations.Row;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +46,17 @@ final class OperationCommand {
       runner.preview(request);
       confirm(request.warning(), err);
       Report report = runner.call(request, command, err);
+      List<JsonObject> records =
+          request.operation().name().equals("failed-command")
+              ? FailedCommandRecords.read(access, report)
+              : List.of();
       if (!json) {
-        return runner.show(request, report);
+        int code = runner.show(request, report);
+        out.print(FailedCommandRecords.text(records));
+        out.flush();
+        return code;
+      } else if (!records.isEmpty()) {
+        result.put("records", records);
       }
       boolean isSuccess = request.operation().isSuccess(report);
       result.put("ok", isSuccess);
@@ -69,6 +80,12 @@ final class OperationCommand {
     }
     err.println(warning);
     err.flush();
+    confirm(isConfirmed, user);
+  }
+
+  /** Throws unless the operator has agreed, or agrees now. */
+  static void confirm(boolean isConfirmed, @Nullable UnaryOperator<String> user)
+      throws IOException {
     if (!isConfirmed
         && (user == null || !user.apply("Continue? [y/N] ").matches("(?i)\\s*y(es)?\\s*"))) {
       throw new IOException(

@@ -2,9 +2,14 @@ package io.github.skywalker.paxos.tool;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Feed;
 import io.github.skywalker.api.FeedPosition;
+import io.github.skywalker.api.records.DataType;
+import io.github.skywalker.api.records.Schema;
+import io.github.skywalker.paxos.admin.data.Json;
+import io.github.skywalker.paxos.admin.data.StateReads;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.HttpURLConnection;
@@ -13,6 +18,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -28,14 +34,18 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Prints the events of a group as they happen. Needs the token.",
-      "A line has the position, the time, the key and the value, with tabs between them. Bytes"
-          + " other than printable ASCII appear as \\xNN."
+      "A line has the position, the time, the key and the value, with tabs between them. The"
+          + " events that a service declares with withEvents appear as JSON. Otherwise, bytes other"
+          + " than printable ASCII appear as \\xNN."
     })
 final class WatchCommand implements Callable<Integer> {
   /** A node answers after five seconds at the latest. */
   private static final Duration ANSWER_TIME = Duration.ofSeconds(20);
 
   private static final long PAUSE_MILLIS = 500;
+
+  /** The pause between two requests for the types, while the events are no records. */
+  private static final Duration TYPES_PAUSE = Duration.ofMinutes(1);
 
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private AdminAccess access = new AdminAccess(Main.DEFAULT_ADDRESS);
@@ -61,11 +71,15 @@ final class WatchCommand implements Callable<Integer> {
 
   @Option(
       names = "--json",
-      description = "prints each event as JSON, with the key and the value in Base64")
+      description =
+          "prints each event as JSON, with the key and the value in Base64, and its record")
   private boolean json;
 
   /** Before the first answer, a silent port is probably a wrong address, and ends the command. */
   private boolean hasConnected;
+
+  private Optional<DataType> events = Optional.empty();
+  private long typesDueAt = System.nanoTime();
 
   @Override
   public Integer call() throws IOException {
@@ -81,7 +95,7 @@ final class WatchCommand implements Callable<Integer> {
       }
       for (JsonElement event :
           batch.getAsJsonArray("events").asList().stream().limit(left).toList()) {
-        out.println(json ? event.toString() : line(event.getAsJsonObject()));
+        out.println(line(event.getAsJsonObject()));
         left--;
       }
       out.flush();
@@ -145,13 +159,52 @@ final class WatchCommand implements Callable<Integer> {
     err.flush();
   }
 
-  private static String line(JsonObject event) {
+  private String line(JsonObject event) throws IOException {
+    boolean isRestore = event.has("restored");
+    Optional<String> record = isRestore ? Optional.empty() : recordOf(event.get("value"));
+    if (json) {
+      record.ifPresent(text -> event.add("record", JsonParser.parseString(text)));
+      return DataCommand.printable(event.toString());
+    }
     return String.join(
         "\t",
         event.get("position").getAsString(),
         event.get("time").getAsString(),
         text(event.get("key")),
-        text(event.get("value")));
+        isRestore ? "(restored by an operator)" : record.orElse(text(event.get("value"))));
+  }
+
+  /** An event that does not fit may be of a later version, so the types are read again. */
+  private Optional<String> recordOf(JsonElement base64) throws IOException {
+    byte[] value = Base64.getDecoder().decode(base64.getAsString());
+    Optional<String> record = decode(value);
+    if (record.isEmpty() && System.nanoTime() - typesDueAt >= 0) {
+      String types = readTypes();
+      events = StateReads.isOfRecords(types) ? Schema.parse(types).event() : events;
+      record = decode(value);
+      typesDueAt = System.nanoTime() + (record.isEmpty() ? TYPES_PAUSE.toNanos() : 0);
+    }
+    return record;
+  }
+
+  /** Returns no text if the node cannot tell them. The watch then prints bytes. */
+  private String readTypes() throws IOException {
+    try {
+      AdminAnswer answer =
+          access.client().send(true, "/data/types", Map.of("name", group), ANSWER_TIME);
+      boolean isKnown = answer.statusCode() == HttpURLConnection.HTTP_OK;
+      return isKnown ? Json.text(AdminClient.json(answer, "ok"), "types") : "";
+    } catch (AdminClient.NoAnswerException silent) { // The next batch reports it.
+      return "";
+    }
+  }
+
+  private Optional<String> decode(byte[] value) {
+    try {
+      return events.isEmpty() ? Optional.empty() : Optional.of(events.get().toJson(value));
+    } catch (IOException otherType) {
+      return Optional.empty();
+    }
   }
 
   private static String text(JsonElement base64) {

@@ -17,6 +17,11 @@ public interface DataOperation {
   /** The names of all parameters. The audit has them in this order, so put long ones last. */
   List<String> parameters();
 
+  /** Whether the audit has a parameter. It must not have the data of users. */
+  default boolean isAudited(String parameter) {
+    return true;
+  }
+
   /**
    * Runs the operation. Thread: a virtual one of its own, so the method may wait.
    *

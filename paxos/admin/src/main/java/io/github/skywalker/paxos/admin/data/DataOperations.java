@@ -6,7 +6,15 @@ import java.util.Optional;
 /** The table of all {@link DataOperation}s. */
 public final class DataOperations {
   private static final List<DataOperation> ALL =
-      List.of(new TypesOperation(), new TablesOperation(), new RowsOperation(), new TopOperation());
+      List.of(
+          new FailedRecords(),
+          new HistoryOperation(),
+          new KeyPlaceOperation(),
+          new RestoreStepOperation(),
+          new TypesOperation(),
+          new TablesOperation(),
+          new RowsOperation(),
+          new TopOperation());
 
   private DataOperations() {}
 

@@ -39,7 +39,7 @@ public record StateReads(String types, StoredEntries entries) {
   }
 
   /** Whether a description is that of a service of records. Other machines may have their own. */
-  static boolean isOfRecords(String types) {
+  public static boolean isOfRecords(String types) {
     return types.startsWith("skywalker types ");
   }
 

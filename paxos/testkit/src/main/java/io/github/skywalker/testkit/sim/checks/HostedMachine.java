@@ -5,6 +5,7 @@ import io.github.skywalker.api.CommandCheck;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedOptions;
+import io.github.skywalker.api.HistorySource;
 import io.github.skywalker.api.MachineScope;
 import io.github.skywalker.api.MachineTypes;
 import io.github.skywalker.api.QueryMachine;
@@ -157,6 +158,11 @@ public final class HostedMachine implements QueryMachine {
   @Override
   public Optional<CommandCheck> commandCheck() {
     return Optional.empty();
+  }
+
+  @Override
+  public Optional<HistorySource> historySource() {
+    return machine.historySource();
   }
 
   @Override
