@@ -38,7 +38,7 @@ import io.github.skywalker.examples.files.Request.Sums;
 import io.github.skywalker.examples.files.Request.Tenant;
 import io.github.skywalker.machine.tables.Index;
 import io.github.skywalker.machine.tables.Messages;
-import io.github.skywalker.machine.tables.Reply;
+import io.github.skywalker.machine.tables.Receipt;
 import io.github.skywalker.machine.tables.Row;
 import io.github.skywalker.machine.tables.Table;
 import io.github.skywalker.machine.tables.TableMachine;
@@ -208,20 +208,20 @@ public final class FileTree extends TableMachine {
   }
 
   /** Keeps the file unless the other tenant is known to have it. */
-  private void moved(Receive move, Reply<Void> reply) {
+  private void moved(Receive move, Receipt<Void> receipt) {
     Name name = move.source();
     if (!(items.get(name).orElse(null) instanceof File file && file.isMoving())) {
       return; // An operator has restored the tenant to an earlier time.
     }
     tenants.put(name.tenant(), tenant(name.tenant()).plus(0, 0, -1));
     Optional<Problem> failure =
-        switch (reply) {
-          case Reply.Done<Void> _ -> Optional.empty();
-          case Reply.Refused<Void>(RefusedException refusal) ->
+        switch (receipt) {
+          case Receipt.Done<Void> _ -> Optional.empty();
+          case Receipt.Refused<Void>(RefusedException refusal) ->
               refusal
                   .reason(Problem.class)
                   .or(() -> Optional.of(new NoAnswer(refusal.getLocalizedMessage())));
-          case Reply.Unknown<Void> _ ->
+          case Receipt.Unknown<Void> _ ->
               Optional.of(new NoAnswer("The other tenant may have a copy"));
         };
     items.put(name, file.withMove(false, failure));

@@ -147,6 +147,55 @@ final class ManualTest {
             .contains("<version>" + Version.CURRENT + "</version>"));
   }
 
+  @Test
+  void theTransferOfThePageOnKeysHasItsRefundWithinTwentyLines() throws Exception {
+    List<String> blocks = blocksOf("api/docs/keys.md");
+    String program =
+        """
+        package example;
+
+        import io.github.skywalker.api.*;
+        import io.github.skywalker.api.records.*;
+
+        class Teller {
+          public static void main(String[] args) throws Exception {
+            var managed = ManagedOptions.builder().address("%s").join("%1$s").groupType("bank", group -> group.machine(Bank::new));
+            try (Node client = io.github.skywalker.paxos.PaxosNode.start(java.nio.file.Path.of("data"), managed.build())) {
+              client.ready().join();
+              client.shards("bank").create("bank", 2, 1).join();
+              Bank.SERVICE.on(client.shards("bank")).call(new Bank.Open("Ann", 50)).join();
+              %s
+              while (bank.query(new Bank.Balance("Ann")).join() != 50) Thread.sleep(10); // Bob has no account.
+              bank.call(new Bank.Open("Bob", 0)).join();
+              bank.call(new Bank.Transfer("Ann", "Bob", 30)).join();
+              while (bank.query(new Bank.Balance("Bob")).join() != 30) Thread.sleep(10);
+              bank.call(new Bank.Transfer("Ann", "Bob", 30)).exceptionally(failed -> {
+                System.out.println(((io.github.skywalker.api.typed.RefusedException) failed.getCause()).reason(Bank.TooLow.class));
+                return null;
+              }).join();
+            }
+          }
+        }
+        """
+            .formatted(address, blocks.get(1));
+    compile(WITHOUT_ROCKSDB, Map.of("Bank", blocks.get(0), "Teller", program));
+
+    assertEquals("Optional[TooLow[balance=20]]\n", run(WITHOUT_ROCKSDB, "example.Teller"));
+    String bank = blocks.get(0);
+    int functions = bank.indexOf("  void transfer(");
+    long declarations =
+        bank.substring(0, functions)
+            .lines()
+            .filter(line ->
+                line.matches(
+                    ".*(record (Transfer|Credit)|Messages<|onVoidCommand\\((Transfer|Credit)).*"))
+            .count();
+    long lines =
+        declarations
+            + bank.substring(functions).lines().filter(line -> line.startsWith("  ")).count();
+    assertTrue(lines <= 20, lines + " lines");
+  }
+
   /** The other classes are the requests, the logic, and a program that uses the queue. */
   @Test
   void theServerIsAllThePlumbingOfTheQueue() throws IOException {

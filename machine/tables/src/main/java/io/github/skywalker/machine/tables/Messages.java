@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends commands of one type to the shards of their {@linkplain Service#withKey keys}. The target
  * executes each one exactly once, after the call that has sent it, and after the earlier ones of
- * this shard for that key. Then the function of these messages gets the {@link Reply}. All that is
- * the same if both keys are in one shard.
+ * this shard for that key. Then the function of these messages gets the {@link Receipt}. All that
+ * is the same if both keys are in one shard.
  *
  * <p>The function runs with the key of the call that has sent the message, and can do all that a
  * command can, except refuse: any exception halts the group, because the reply would be lost.
@@ -56,7 +56,7 @@ public final class Messages<C extends Command<?>> {
       @Nullable String shards,
       Service service,
       Class<C> type,
-      BiConsumer<C, Reply<R>> function) {
+      BiConsumer<C, Receipt<R>> function) {
     checkArgument(
         service.hasKey(type),
         "%s cannot be sent as a message, because it has no key. Add it to Service.of, and declare"
@@ -130,14 +130,14 @@ public final class Messages<C extends Command<?>> {
     return type.isInstance(command);
   }
 
-  private static <R extends @Nullable Object> Reply<R> replyTo(
+  private static <R extends @Nullable Object> Receipt<R> replyTo(
       Service service, Command<R> command, MessageReply reply) {
     Optional<RefusedException> refusal = service.codecs().refusalOf(reply);
     if (refusal.isPresent()) {
-      return new Reply.Refused<>(refusal.get());
+      return new Receipt.Refused<>(refusal.get());
     }
     return reply.outcome() == MessageReply.Outcome.EXECUTED
-        ? new Reply.Done<>(service.resultOf(command, reply.output()))
-        : new Reply.Unknown<>(reply.outcome());
+        ? new Receipt.Done<>(service.resultOf(command, reply.output()))
+        : new Receipt.Unknown<>(reply.outcome());
   }
 }

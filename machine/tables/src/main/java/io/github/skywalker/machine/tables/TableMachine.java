@@ -150,7 +150,7 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
    *     arrive.
    */
   protected final <C extends Command<R>, R extends @Nullable Object> Messages<C> messages(
-      Class<C> type, BiConsumer<C, Reply<R>> onReply) {
+      Class<C> type, BiConsumer<C, Receipt<R>> onReply) {
     return declared.addMessages(
         Messages.of(calls, null, declared.requests(), type, requireNonNull(onReply, "onReply")));
   }
@@ -162,7 +162,7 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
    * @param shards the name of the shards, or of a single group with all keys
    */
   protected final <C extends Command<R>, R extends @Nullable Object> Messages<C> messages(
-      String shards, Service service, Class<C> type, BiConsumer<C, Reply<R>> onReply) {
+      String shards, Service service, Class<C> type, BiConsumer<C, Receipt<R>> onReply) {
     return declared.addMessages(
         Messages.of(
             calls, Shard.checkName(shards), service, type, requireNonNull(onReply, "onReply")));

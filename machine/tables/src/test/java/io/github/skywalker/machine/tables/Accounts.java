@@ -66,11 +66,11 @@ final class Accounts extends TableMachine {
     onQuery(Total.class, _ -> balances.all().stream().mapToLong(Row::value).sum());
   }
 
-  private void credited(Credit credit, Reply<Long> reply) {
-    switch (reply) {
-      case Reply.Done<Long>(Long balance) -> note(credit.from(), "done " + balance);
-      case Reply.Unknown<Long> unknown -> note(credit.from(), unknown.outcome().name());
-      case Reply.Refused<Long>(RefusedException refusal) -> {
+  private void credited(Credit credit, Receipt<Long> receipt) {
+    switch (receipt) {
+      case Receipt.Done<Long>(Long balance) -> note(credit.from(), "done " + balance);
+      case Receipt.Unknown<Long> unknown -> note(credit.from(), unknown.outcome().name());
+      case Receipt.Refused<Long>(RefusedException refusal) -> {
         add(credit.from(), credit.amount());
         note(
             credit.from(),

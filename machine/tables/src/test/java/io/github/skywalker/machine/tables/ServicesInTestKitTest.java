@@ -74,7 +74,7 @@ final class ServicesInTestKitTest {
           messages(
               Credit.class,
               (credit, reply) -> {
-                if (reply instanceof Reply.Refused && mistake != Mistake.NO_REFUND) {
+                if (reply instanceof Receipt.Refused && mistake != Mistake.NO_REFUND) {
                   add(credit.from(), credit.amount());
                 }
               });
