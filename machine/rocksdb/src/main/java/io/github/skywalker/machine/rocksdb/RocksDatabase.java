@@ -56,6 +56,7 @@ public final class RocksDatabase implements AutoCloseable {
   private final Executor writers;
 
   private Changes pending = new Changes();
+  private QueueHeads heads = new QueueHeads();
 
   /** The changes that another thread is writing. */
   private volatile @Nullable Changes unwritten;
@@ -170,6 +171,10 @@ public final class RocksDatabase implements AutoCloseable {
 
   List<Row> page(Span span, int limit) {
     await(lastWrite);
+    return limit <= 0 ? List.of() : heads.read(span, rest -> read(rest, limit));
+  }
+
+  private List<Row> read(Span span, int limit) {
     try {
       return handle.use(db -> db.reader.page(span, limit, pending, null));
     } catch (IOException error) {
@@ -190,6 +195,11 @@ public final class RocksDatabase implements AutoCloseable {
   private void change(byte[] key, byte @Nullable [] value) {
     checkArgument(!RocksFiles.isReserved(key), "The key \"a\" is reserved; use another one");
     pending.put(key, value);
+    if (value == null) {
+      heads.onDelete(key);
+    } else {
+      heads.onPut(key);
+    }
     if (Arrays.equals(key, missingKey)) {
       missingKey = null;
     }
@@ -242,6 +252,7 @@ public final class RocksDatabase implements AutoCloseable {
   /** Frees the heap of changes that will never be committed. */
   void dropPending() {
     pending = new Changes();
+    heads = new QueueHeads();
   }
 
   /**

@@ -33,6 +33,10 @@ final class Transaction implements KeyValueStore {
 
   private final RocksDatabase database;
   private final Changes changes = new Changes();
+
+  /** Null until the call reads a range after a deletion. */
+  private @Nullable QueueHeads heads;
+
   private long changedBytes;
   private boolean hasEnded;
 
@@ -62,17 +66,32 @@ final class Transaction implements KeyValueStore {
   private List<Row> rows(Span span, int limit) {
     requireOpen();
     RangeRows rows = new RangeRows(limit);
-    int pageRows = Math.min(limit, MAX_PAGE_ROWS);
+    if (heads == null && changes.hasDeletions()) {
+      heads = new QueueHeads();
+    }
+    if (heads == null || limit == 0) {
+      var _ = collect(span, rows);
+    } else {
+      var _ = heads.read(span, rest -> collect(rest, rows));
+    }
+    return rows.all();
+  }
+
+  /** Adds the first rows of a span. Returns the first one with its stored key, if there is any. */
+  private List<Row> collect(Span span, RangeRows rows) {
+    List<Row> first = List.of();
+    int pageRows = Math.min(rows.missing(), MAX_PAGE_ROWS);
     for (Span rest = span; rows.missing() > 0 && !rest.isEmpty(); ) {
       Section section = read(rest, pageRows);
       for (Iterator<Row> each = section.rows().iterator(); each.hasNext() && rows.missing() > 0; ) {
         Row row = each.next();
         rows.add(row.key(), row.value().clone());
+        first = first.isEmpty() ? List.of(row) : first;
       }
       rest = section.rest();
       pageRows = Math.min(2 * pageRows, MAX_PAGE_ROWS); // The changes may hide many rows.
     }
-    return rows.all();
+    return first;
   }
 
   /** All rows of the first part of a span, and its other part. */
@@ -106,13 +125,21 @@ final class Transaction implements KeyValueStore {
   @Override
   public void put(byte[] key, byte[] value) {
     count((long) ROW_BYTES + key.length + value.length);
-    changes.put(stored(key), value.clone());
+    byte[] stored = stored(key);
+    changes.put(stored, value.clone());
+    if (heads != null) {
+      heads.onPut(stored);
+    }
   }
 
   @Override
   public void delete(byte[] key) {
     count((long) ROW_BYTES + key.length);
-    changes.put(stored(key), null);
+    byte[] stored = stored(key);
+    changes.put(stored, null);
+    if (heads != null) {
+      heads.onDelete(stored);
+    }
   }
 
   @Override

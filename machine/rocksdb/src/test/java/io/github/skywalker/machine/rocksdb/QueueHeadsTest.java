@@ -1,0 +1,108 @@
+package io.github.skywalker.machine.rocksdb;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.primitives.Ints;
+import com.sun.management.ThreadMXBean;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Random;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Reads that begin at a remembered head have the same results, and step over few deletions. */
+final class QueueHeadsTest {
+  private static final byte[] VALUE = {1};
+
+  @TempDir Path directory;
+
+  private static List<Integer> read(
+      Transaction state, int from, int to, boolean isDescending, int limit) {
+    List<Row> rows =
+        isDescending
+            ? state.descendingRange(Ints.toByteArray(from), Ints.toByteArray(to), limit)
+            : state.range(Ints.toByteArray(from), Ints.toByteArray(to), limit);
+    return rows.stream().map(row -> Ints.fromByteArray(row.key())).toList();
+  }
+
+  @Test
+  void randomQueuesMatchASortedSetAlsoAfterRefusals() throws IOException {
+    Random random = new Random(1);
+    NavigableSet<Integer> applied = new TreeSet<>();
+    try (RocksEngine engine = RocksEngine.builder().build();
+        RocksDatabase database = engine.open(directory.resolve("database"))) {
+      for (int instance = 1; instance < 1500; instance++) {
+        Transaction state = new Transaction(database);
+        NavigableSet<Integer> model = new TreeSet<>(applied);
+        for (int i = random.nextInt(20); i > 0; i--) {
+          int from = 10 * random.nextInt(8);
+          int to = from + 10 * random.nextInt(4);
+          boolean isDescending = random.nextBoolean();
+          int limit = random.nextInt(3);
+          NavigableSet<Integer> part = model.subSet(from, true, to, false);
+          List<Integer> first = read(state, from, to, isDescending, limit);
+          assertEquals(
+              (isDescending ? part.descendingSet() : part).stream().limit(limit).toList(), first);
+          if (!first.isEmpty() && random.nextBoolean()) {
+            model.remove(first.getFirst());
+            state.delete(Ints.toByteArray(first.getFirst()));
+          } else if (random.nextInt(3) == 0) {
+            int key = random.nextInt(100);
+            model.add(key);
+            state.put(Ints.toByteArray(key), VALUE);
+          }
+        }
+        if (random.nextInt(4) > 0) {
+          state.apply();
+          applied = model;
+        }
+        if (random.nextInt(20) == 0) {
+          database.commit(instance);
+        }
+      }
+    }
+  }
+
+  /** Each step over a deleted row allocates, so the bytes count the work without a clock. */
+  private long bytesToEmpty(RocksEngine engine, int rows, boolean isInOneCall) throws IOException {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    try (RocksDatabase database = engine.open(directory.resolve("database-" + rows))) {
+      Transaction state = new Transaction(database);
+      for (int key = 0; key < rows; key++) {
+        state.put(Ints.toByteArray(key), VALUE);
+      }
+      state.apply();
+      database.commit(1);
+      long before = threads.getCurrentThreadAllocatedBytes();
+      state = new Transaction(database);
+      for (int key = 0; key < rows; key++) {
+        assertEquals(List.of(key), read(state, 0, rows, false, 1));
+        state.delete(Ints.toByteArray(key));
+        if (!isInOneCall) {
+          state.apply();
+          state = new Transaction(database);
+        }
+      }
+      return threads.getCurrentThreadAllocatedBytes() - before;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void tenTimesTheRowsTakeTenTimesTheWork(boolean isInOneCall) throws IOException {
+    try (RocksEngine engine = RocksEngine.builder().build()) {
+      long small = bytesToEmpty(engine, 200, isInOneCall);
+      long large = bytesToEmpty(engine, 2000, isInOneCall);
+
+      assertTrue(large < 13 * small, small + " bytes have become " + large);
+    }
+  }
+}
