@@ -11,6 +11,7 @@ import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +49,8 @@ public final class RocksDatabase implements AutoCloseable {
 
   private static final int SINGLE_DELETION_BYTES = 256 << 10;
 
+  private static final int MISSING_KEYS = 4;
+
   private static final String FILES_ARE_KEPT = "its files are kept, and it must be opened again";
 
   private final DatabaseFiles files;
@@ -68,10 +71,10 @@ public final class RocksDatabase implements AutoCloseable {
   private CompletableFuture<?> writing = lastWrite;
 
   /**
-   * The last key that RocksDB lacked; null if there is none, or it was changed since. A machine
-   * without timers asks for the same missing key after each instance.
+   * The last used keys that RocksDB lacks, in the order of their use. A machine asks for the same
+   * few in each instance, such as that of its first timer.
    */
-  private byte @Nullable [] missingKey;
+  private final List<byte[]> missingKeys = new ArrayList<>(0);
 
   private long committedInstance;
   private boolean isIncomplete;
@@ -147,13 +150,21 @@ public final class RocksDatabase implements AutoCloseable {
       return change == null ? null : change.value;
     }
     requireUsable();
-    if (handle.isBlank() || Arrays.equals(key, missingKey)) {
+    if (handle.isBlank()) {
+      return null;
+    }
+    int missing = indexOfMissing(key);
+    if (missing >= 0) {
+      missingKeys.add(missingKeys.remove(missing));
       return null;
     }
     try {
       byte[] value = handle.<byte @Nullable []>use(db -> db.reader.get(key, null, true));
       if (value == null) {
-        missingKey = key.clone();
+        missingKeys.add(key.clone());
+        if (missingKeys.size() > MISSING_KEYS) {
+          missingKeys.removeFirst();
+        }
       }
       return value;
     } catch (IOException error) {
@@ -200,9 +211,18 @@ public final class RocksDatabase implements AutoCloseable {
     } else {
       heads.onPut(key);
     }
-    if (Arrays.equals(key, missingKey)) {
-      missingKey = null;
+    int missing = indexOfMissing(key);
+    if (missing >= 0) {
+      missingKeys.remove(missing);
     }
+  }
+
+  private int indexOfMissing(byte[] key) {
+    int index = missingKeys.size() - 1;
+    while (index >= 0 && !Arrays.equals(key, missingKeys.get(index))) {
+      index--;
+    }
+    return index;
   }
 
   /**
