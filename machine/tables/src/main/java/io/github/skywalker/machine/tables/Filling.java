@@ -38,6 +38,11 @@ record Filling(List<IndexEntries> indexes, Conversion conversion) implements Job
   private record Place(boolean isComplete, long rows, int stoppedIn, byte[] cursor) {
     static final Place START = new Place(false, 0, NOT_STOPPED, new byte[0]);
     static final Place END = new Place(true, 0, NOT_STOPPED, new byte[0]);
+
+    /** A split can take the row away without a change of its table. */
+    boolean isStopped(Store stored, int version) {
+      return stoppedIn == version && stored.get(cursor) != null;
+    }
   }
 
   /** The value of {@link Layout#FILLING}, by the names of the indexes. */
@@ -103,14 +108,14 @@ record Filling(List<IndexEntries> indexes, Conversion conversion) implements Job
   @Override
   public boolean canStep(Store stored, int version, int format) {
     return !indexes.isEmpty()
-        && !waiting(new Progress(stored), version, format).isEmpty()
+        && !waiting(stored, new Progress(stored), version, format).isEmpty()
         && !conversion.isPending(stored, version);
   }
 
-  private List<IndexEntries> waiting(Progress progress, int version, int format) {
+  private List<IndexEntries> waiting(Store stored, Progress progress, int version, int format) {
     return indexes.stream()
         .filter(index -> index.isKeptIn(version, format) && !progress.isComplete(index))
-        .filter(index -> progress.of(index).stoppedIn != version)
+        .filter(index -> !progress.of(index).isStopped(stored, version))
         .toList();
   }
 
@@ -120,7 +125,8 @@ record Filling(List<IndexEntries> indexes, Conversion conversion) implements Job
     int version = transaction.version;
     int rows = 0;
     long bytes = 0;
-    for (IndexEntries index : waiting(progress, version, transaction.cause().format())) {
+    for (IndexEntries index :
+        waiting(transaction.stored, progress, version, transaction.cause().format())) {
       Form form = requireNonNull(index.table.activeIn(version));
       Place before = placeIn(form, progress.of(index));
       Place after = Place.END;

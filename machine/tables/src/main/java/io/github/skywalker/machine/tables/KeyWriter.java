@@ -27,7 +27,7 @@ final class KeyWriter {
 
   void put(int value) {
     if (size == bytes.length) {
-      if (size == MAX_BYTES) {
+      if (size >= MAX_BYTES) {
         throw new RefusedException("A key exceeds 16 KiB; use a shorter one");
       }
       bytes = Arrays.copyOf(bytes, Math.min(MAX_BYTES, 2 * size));

@@ -235,6 +235,36 @@ final class IndexTest {
     }
   }
 
+  @Test
+  void anImportedTableGetsItsIndexesAfterwards() throws Exception {
+    Path files = directory.resolve("import");
+    try (TableStateBuilder state = TableStateBuilder.inMemory(files)) {
+      state.put(new Indexed().users, 1, new User("Ann", 20));
+      state.finish();
+    }
+    try (Replicas<Indexed> replicas = new Replicas<>(directory, Indexed::new)) {
+      replicas.load(files);
+      assertTrue(replicas.conversion().orElseThrow().contains("filling the index"));
+
+      run(replicas, machine -> assertIds(machine.byName.equalTo("Ann"), 1));
+    }
+  }
+
+  @Test
+  void aLogOfFormat8IsExecutedWithoutAnIndexThatHasNoVersion() throws Exception {
+    try (Replicas<Plain> released = new Replicas<>(directory, Plain::new);
+        Replicas<Indexed> replicas = new Replicas<>(directory, Indexed::new)) {
+      replicas.format = 8;
+      run(released, machine -> fill(machine, 3));
+      run(replicas, machine -> fill(machine, 3));
+      run(replicas, it -> assertRefused("not complete", () -> it.adults.all().first()));
+      assertEquals(released.digest(), replicas.digest());
+
+      replicas.format = 9;
+      run(replicas, machine -> assertIds(machine.adults.all(), 0, 1, 2));
+    }
+  }
+
   record Shorter(@Removed(1) String name, int age) {}
 
   private static final class OfRemovedField extends Replicas.Machine {

@@ -115,6 +115,15 @@ final class KeyDeletionTest {
   }
 
   @Test
+  void aKeyThatLeavesNoRoomForTheValueOfAnIndexIsRefused() {
+    String tenant = "t".repeat(KeyWriter.MAX_BYTES - 20);
+
+    assertThrows(
+        RefusedException.class,
+        () -> run(new Run(tenant), it -> it.owners.put(new Name(tenant, 1), "o".repeat(100))));
+  }
+
+  @Test
   void anIndexMustEndWhenItsServiceGetsAKey() {
     Files later = new Files(PLAIN.withKey("tenant", 2));
 

@@ -39,6 +39,7 @@ final class Replicas<M extends Replicas.Machine> implements AutoCloseable {
   }
 
   Instant now = BothStores.START;
+  int format = 9;
 
   private final Supplier<M> release;
   private final Path directory;
@@ -72,7 +73,7 @@ final class Replicas<M extends Replicas.Machine> implements AutoCloseable {
     for (StateMachine machine : both()) {
       boolean wakesUp = machine.wakeUpTime().filter(due -> !due.isAfter(now)).isPresent();
       for (boolean hasMore = wakesUp; hasMore; ) {
-        hasMore = machine.wakeUpStep(now, Effects.NONE, 9);
+        hasMore = machine.wakeUpStep(now, Effects.NONE, format);
       }
       ByteBuffer command = ByteBuffer.wrap(Machine.SERVICE.codecs().command(new Run()));
       Object output =
@@ -89,7 +90,7 @@ final class Replicas<M extends Replicas.Machine> implements AutoCloseable {
                   Optional.empty(),
                   Optional.empty(),
                   Validity.VALID,
-                  9));
+                  format));
       results.add(Machine.SERVICE.resultOf(new Run(), (byte[]) output));
       if (wakesUp) {
         machine.afterWakeUp(instance);
@@ -138,6 +139,11 @@ final class Replicas<M extends Replicas.Machine> implements AutoCloseable {
     now = source.now;
     instance = Math.max(instance, source.instance);
     raise(source.version);
+    load(files);
+  }
+
+  void load(Path files) throws IOException {
+    instance = Math.max(instance, 1);
     for (StateMachine machine : both()) {
       machine.checkpoint().orElseThrow().restore(instance, files);
     }
