@@ -3,6 +3,7 @@ package io.github.skywalker.testkit;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.machine.OfflineExecution;
+import io.github.skywalker.paxos.backup.BackupContent;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,13 +46,19 @@ public final class Replay implements Closeable {
   public static Replay ofBackup(Path backup, int group, StateMachine... machines)
       throws IOException {
     List<StateMachine> all = checked(machines);
-    return of(ReplaySource.inBackup(backup, group), all);
+    ReplaySource source = ReplaySource.inBackup(backup, group);
+    String name = new BackupContent(backup).groups().get(group);
+    if (name != null && !name.equals(Integer.toString(group))) { // A static group has only its id.
+      all.forEach(machine -> machine.onGroupName(name));
+    }
+    return of(source, all);
   }
 
   /**
    * Loads a group from the data directory of a stopped node: its newest checkpoint, and the values
    * after it, also those after {@link #chosenUpTo}. The node cannot start until the replay is
-   * closed.
+   * closed. A node need not store the name of a managed group, so first pass it to {@link
+   * StateMachine#onGroupName}, if the machines use it.
    *
    * @param machines new machines without a state, one for each machine of the group
    * @throws IOException if the directory is no data directory, is in use or is damaged, or if a

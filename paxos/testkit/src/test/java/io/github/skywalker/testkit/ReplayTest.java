@@ -63,6 +63,12 @@ class ReplayTest {
     final List<String> notes = new CopyOnWriteArrayList<>();
     final RuntimeException thrown = new IllegalStateException("cannot digest it");
     @Nullable Thread caller;
+    @Nullable String groupName;
+
+    @Override
+    public void onGroupName(String name) {
+      groupName = name;
+    }
 
     @Override
     public int version() {
@@ -102,6 +108,11 @@ class ReplayTest {
     }
 
     @Override
+    public boolean needsTrial() {
+      return false; // The tests read the fields of the running machine.
+    }
+
+    @Override
     public StreamWriter captureStream() {
       String held = String.join("\n", notes);
       return out -> out.writeUTF(held);
@@ -116,6 +127,11 @@ class ReplayTest {
 
   /** A machine whose checkpoint has no files. */
   static class Stateless implements StateMachine, Checkpoint {
+    @Override
+    public boolean needsTrial() {
+      return false;
+    }
+
     @Override
     public int machineId() {
       return STATELESS;
@@ -393,6 +409,8 @@ class ReplayTest {
       healthy.run();
     }
     assertEquals(live.notes, machines.get(0).notes);
+    assertEquals("g", live.groupName);
+    assertEquals("g", machines.get(0).groupName);
     assertEquals(live.notes, machines.get(1).notes);
     assertEquals(List.of("b in version 1"), machines.get(2).commands());
     assertRefused(
