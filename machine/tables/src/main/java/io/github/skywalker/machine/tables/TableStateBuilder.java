@@ -5,11 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Shard;
+import io.github.skywalker.api.records.ShardKey;
 import io.github.skywalker.api.typed.RefusedException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,16 +122,38 @@ public final class TableStateBuilder implements Closeable {
         throw new RefusedException(
             "A row of \"" + Layout.nameOf(stored) + "\" exceeds 15 MiB; divide it");
       }
-      machine = table.calls;
-      sink.put(shardKey, stored, bytes);
+      store(table.calls, stored, bytes);
     }
 
     /** Sets the timer of a key. If its time has passed, it fires when the group begins. */
     public <K> void set(Timers<K> timers, K key, Instant time) throws IOException {
       long millis = Timers.millisOf(time, Instant.EPOCH);
-      machine = timers.calls;
-      sink.put(
-          shardKey, timers.keys.encodeToStore(key, Integer.MAX_VALUE), Longs.toByteArray(millis));
+      store(
+          timers.calls,
+          timers.keys.encodeToStore(key, Integer.MAX_VALUE),
+          Longs.toByteArray(millis));
+    }
+
+    private void store(Calls owner, byte[] stored, byte[] value) throws IOException {
+      if (shardKey != null) {
+        owner.service().key().ifPresent(key -> requireKey(key.type(), shardKey, stored));
+      }
+      machine = owner;
+      sink.put(shardKey, stored, value);
+    }
+
+    /** No call would find the row in another shard. */
+    private static void requireKey(ShardKey.Type type, byte[] given, byte[] stored) {
+      byte[] own = StoredKeys.keyOf(stored);
+      if (!Arrays.equals(given, own)) {
+        throw new RefusedException(
+            String.format(
+                "%san entry of \"%s\" has the key %s; pass that to shardOf, and not %s",
+                RefusedException.WRONG_KEY,
+                Layout.nameOf(stored),
+                KeyScope.quote(type, own),
+                KeyScope.quote(type, given)));
+      }
     }
   }
 }

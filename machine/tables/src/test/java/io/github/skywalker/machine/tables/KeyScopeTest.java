@@ -15,6 +15,8 @@ import io.github.skywalker.api.records.Service;
 import io.github.skywalker.api.records.ShardKey;
 import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.testkit.RecordingEffects;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -25,6 +27,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The rows that a call of a service with a key may use. */
 final class KeyScopeTest {
@@ -189,6 +192,17 @@ final class KeyScopeTest {
     assertThrows(
         IllegalStateException.class,
         () -> machineWith(1, converted.keys(2, String.class, 0, key -> key, key -> key)).service());
+  }
+
+  @Test
+  void anImportedRowMustHaveTheKeyOfItsShard(@TempDir Path directory) throws IOException {
+    try (TableStateBuilder state = TableStateBuilder.inMemory(directory, 2)) {
+      Name name = new Name("a", "x");
+      state.shardOf("a").put(files.sizes, name, 1L);
+
+      assertWrongKey("shardOf", () -> state.shardOf(FOREIGN).put(files.sizes, name, 1L));
+      assertWrongKey("shardOf", () -> state.shardOf(FOREIGN).set(files.trash, name, Instant.MAX));
+    }
   }
 
   @Test

@@ -22,6 +22,9 @@ import io.github.skywalker.machine.tables.Accounts.Open;
 import io.github.skywalker.machine.tables.Accounts.Total;
 import io.github.skywalker.machine.tables.Accounts.Transfer;
 import io.github.skywalker.paxos.ManagedCluster;
+import io.github.skywalker.paxos.backup.ClusterBackup;
+import io.github.skywalker.paxos.backup.ManagedCalls;
+import io.github.skywalker.paxos.backup.ManagedRestore;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
@@ -32,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -201,6 +205,47 @@ final class KeyedShardsTest {
           1_000, accounts.queryAll(new Total()).join().stream().mapToLong(sum -> sum).sum());
       cluster.close();
     }
+  }
+
+  @Test
+  @Tag("extended")
+  void aBackupDuringTransfersRestoresEachOneOnce() throws IOException {
+    found();
+    accounts.call(new Open(FAR, 1_000)).join();
+    AtomicBoolean isTransferring = new AtomicBoolean(true);
+    List<CompletableFuture<Void>> callers =
+        List.of(
+            transferWhile(isTransferring, FROM, FAR),
+            transferWhile(isTransferring, FAR, FROM),
+            transferWhile(isTransferring, FAR, "nobody"));
+    var _ = awaitNotes(FROM, 20);
+    Path backup = directory.resolve("backup");
+    var _ = ClusterBackup.of(cluster.node(1)).writeTo(backup);
+    isTransferring.set(false);
+    callers.forEach(CompletableFuture::join);
+    close();
+
+    cluster = new ManagedCluster(directory.resolve("restored"), 1);
+    ManagedRestore.Host host = ManagedRestore.Host.parse(cluster.address(0) + "=zone-0");
+    ManagedCalls.restoreOf(backup, List.of(host))
+        .createNode(host.address(), cluster.dataDirectory(0));
+    start(0);
+    cluster.node(0).ready().join();
+    client = VirtualClient.connect(cluster.address(0));
+    accounts = Accounts.SERVICE.on(client.shards("accounts"));
+    accounts.call(new Transfer(FROM, FAR, 7)).join();
+    VirtualBed.pass(Duration.ofSeconds(5)); // A message that is executed twice needs time too.
+
+    assertEquals(2_000, accounts.queryAll(new Total()).join().stream().mapToLong(sum -> sum).sum());
+    assertTrue(accounts.query(new Notes(FAR)).join().contains("got 7"));
+  }
+
+  private CompletableFuture<Void> transferWhile(AtomicBoolean isWanted, String from, String to) {
+    return isWanted.get()
+        ? accounts
+            .call(new Transfer(from, to, 1))
+            .thenCompose(_ -> transferWhile(isWanted, from, to))
+        : CompletableFuture.completedFuture(null);
   }
 
   private static final class Openings extends TableMachine {
