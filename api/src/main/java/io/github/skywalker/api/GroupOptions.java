@@ -36,6 +36,7 @@ public final class GroupOptions {
       boolean forwardToMaster,
       boolean followersPropose,
       boolean autoRaiseVersions,
+      boolean skipFailedCommands,
       boolean balanceMaster,
       boolean fastFailover,
       boolean beginsFromState,
@@ -97,6 +98,7 @@ public final class GroupOptions {
                 builder.forwardToMaster,
                 builder.followersPropose,
                 builder.autoRaiseVersions,
+                builder.skipFailedCommands,
                 builder.balanceMaster,
                 builder.fastFailover,
                 builder.beginsFromState,
@@ -223,6 +225,18 @@ public final class GroupOptions {
    */
   public boolean autoRaiseVersions() {
     return values.autoRaiseVersions;
+  }
+
+  /**
+   * Whether the group skips a command that has thrown at its first execution on each full member.
+   * Its caller then gets {@link Status#CONFLICT} with the exception, and the other commands are
+   * executed. If this is false on any full member, or with {@link #followersPropose}, the group
+   * waits at the command for a corrected machine or for {@link ClusterControl#skipCommand}.
+   *
+   * <p>Default: true.
+   */
+  public boolean skipFailedCommands() {
+    return values.skipFailedCommands;
   }
 
   /**
@@ -589,6 +603,7 @@ public final class GroupOptions {
     private boolean forwardToMaster = true;
     private boolean followersPropose;
     private boolean autoRaiseVersions = true;
+    private boolean skipFailedCommands = true;
     private boolean balanceMaster = true;
     private boolean fastFailover;
     private boolean beginsFromState;
@@ -743,6 +758,12 @@ public final class GroupOptions {
     /** Sets {@link GroupOptions#followersPropose}. */
     public Builder followersPropose(boolean propose) {
       this.followersPropose = propose;
+      return this;
+    }
+
+    /** Sets {@link GroupOptions#skipFailedCommands}. */
+    public Builder skipFailedCommands(boolean skip) {
+      this.skipFailedCommands = skip;
       return this;
     }
 

@@ -119,6 +119,11 @@ final class GuardedObserver implements NodeObserver {
   }
 
   @Override
+  public void commandSkipped(int group, long instance, String problem) {
+    forward(to -> to.commandSkipped(group, instance, problem));
+  }
+
+  @Override
   public void cleaned(int group, long upToInstance) {
     forward(to -> to.cleaned(group, upToInstance));
   }

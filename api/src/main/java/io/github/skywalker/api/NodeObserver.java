@@ -93,6 +93,14 @@ public interface NodeObserver {
    */
   default void repairing(int group, RepairCause cause, String detail) {}
 
+  /**
+   * Called on each replica at which a command has thrown, when the group has {@linkplain
+   * GroupOptions#skipFailedCommands skipped it}.
+   *
+   * @param problem the class and the message of the exception
+   */
+  default void commandSkipped(int group, long instance, String problem) {}
+
   /** Called when the log has deleted the instances up to {@code upToInstance}. */
   default void cleaned(int group, long upToInstance) {}
 

@@ -145,8 +145,10 @@ public record NodeStatistics(
    * @param begun the number of repairs that have begun for each cause; contains every cause
    * @param rebuilding the number of replicas that are being rebuilt now
    * @param disputed the number of replicas whose group has a {@link Dispute}
+   * @param skippedCommands the number of calls of {@link NodeObserver#commandSkipped}
    */
-  public record Repairs(Map<RepairCause, Long> begun, int rebuilding, int disputed) {
+  public record Repairs(
+      Map<RepairCause, Long> begun, int rebuilding, int disputed, long skippedCommands) {
 
     /** Copies the map, and adds the causes that it lacks. */
     public Repairs {

@@ -15,7 +15,7 @@ public enum RepairCause {
   /** An operator has named another state in a {@link Dispute}. */
   DIFFERENT_STATE,
 
-  /** An operator has skipped a command that the machines or the checkpoints had reached. */
+  /** A command was skipped that the machines or the checkpoints had reached. */
   SKIPPED_COMMAND,
 
   /** The replica is behind, and the disk has no room for a second state. */

@@ -124,10 +124,11 @@ public interface StateMachine {
    * @return the output for the callback of the proposal; may be null. Return a {@code byte[]},
    *     because other objects reach neither a client nor another node. The node copies the array
    *     before the next call, so the machine may use it again.
-   * @throws Exception if the machine has a fault. The group then serves nothing on this node,
-   *     because the state of the machine is unknown, and its {@link GroupListener} receives the
-   *     reason. See {@link ClusterControl#failedCommand}. For an operation that is invalid for the
-   *     application, return an output that says so instead.
+   * @throws Exception if the machine has a fault. If the value throws on each full member, the
+   *     group {@linkplain GroupOptions#skipFailedCommands skips it}. Otherwise the group serves
+   *     nothing on this node, and its {@link GroupListener} receives the reason. See {@link
+   *     ClusterControl#failedCommand}. For an operation that is invalid for the application, return
+   *     an output that says so instead.
    */
   @Nullable Object execute(Execution execution) throws Exception;
 
@@ -165,6 +166,21 @@ public interface StateMachine {
     for (Object output : executeAll(executions)) {
       outputs.accept(output);
     }
+  }
+
+  /**
+   * Whether the value that has just thrown has left no trace: no change of the state, no event and
+   * no message. The node asks after an exception of {@link #execute}, or after one of {@link
+   * #executeEach} that has a {@link FailedExecution} and follows the outputs of all earlier values.
+   *
+   * <p>If the group then {@linkplain GroupOptions#skipFailedCommands skips the value}, this machine
+   * continues with the other values of the instance. {@code executeEach} gets them in a further
+   * call, also if there are none. Default: false, so that new machines must load a checkpoint and
+   * execute the log after it. A class that only passes the calls on to another machine should pass
+   * this call on, too.
+   */
+  default boolean hasUndoneFailure() {
+    return false;
   }
 
   /**

@@ -41,7 +41,8 @@ public enum Status {
   /**
    * The membership or the master has another version than the one that the caller required, or the
    * request does not fit the machines or the type of the group, or the {@link ClientPolicy} has
-   * refused it.
+   * refused it. Or the command has thrown, and the group has {@linkplain
+   * GroupOptions#skipFailedCommands skipped it}; the detail then has the exception.
    */
   CONFLICT(Fate.NEVER, Retry.NEVER),
   /**

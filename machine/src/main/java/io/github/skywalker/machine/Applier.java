@@ -1,9 +1,11 @@
 package io.github.skywalker.machine;
 
 import static io.github.skywalker.util.PrintableCopy.printable;
+import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.machine.MachineFailedException.Rest;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.storage.checkpoint.CheckedFile;
 import io.github.skywalker.storage.disk.SpillStore;
@@ -13,6 +15,7 @@ import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
@@ -56,7 +59,6 @@ public final class Applier {
 
   private static final @Nullable Object[] NO_OUTPUTS = {};
 
-  private final int group;
   private final Executor loop;
   private final ApplyQueue queue;
   private final Captures captures;
@@ -74,6 +76,9 @@ public final class Applier {
   private volatile boolean stopped;
 
   private volatile boolean closed;
+
+  /** The value in which the machines wait for a skip; null if there is none. */
+  private volatile @Nullable InterruptedValue interrupted;
 
   /** Whether the state will be deleted, so that a failure of the running call does not count. */
   private volatile boolean isDiscarding;
@@ -104,7 +109,6 @@ public final class Applier {
       Clock clock,
       ValueReader log,
       ApplyListener listener) {
-    this.group = group;
     this.loop = loop;
     this.outputStore = outputs;
     this.listener = listener;
@@ -152,9 +156,9 @@ public final class Applier {
     return appliedUpTo;
   }
 
-  /** Returns whether no machine is called any more. Thread: any. */
+  /** Returns whether no machine is called any more, or none until {@link #resume}. Thread: any. */
   public boolean isStopped() {
-    return stopped;
+    return stopped || interrupted != null;
   }
 
   /**
@@ -189,9 +193,26 @@ public final class Applier {
       reportLost(callers);
       return;
     }
-    try (ValueOutputs large = new ValueOutputs(outputStore, callers.size() > 0)) {
-      if (!execute(instance, value, time, verdicts, callers, large)) {
+    ValueOutputs large = new ValueOutputs(outputStore, callers.size() > 0);
+    finish(instance, value, time, verdicts, callers, large, null);
+  }
+
+  /** Executes a value, or the rest of an interrupted one. */
+  private void finish(
+      long instance,
+      Value value,
+      long time,
+      List<Verdict> verdicts,
+      Callers callers,
+      ValueOutputs large,
+      @Nullable Rest rest) {
+    try {
+      if (!execute(instance, value, time, verdicts, callers, large, rest)) {
         return;
+      }
+    } finally {
+      if (interrupted == null) {
+        large.close();
       }
     }
     tellWakeUp(instance, time);
@@ -205,15 +226,34 @@ public final class Applier {
       long time,
       List<Verdict> verdicts,
       Callers callers,
-      ValueOutputs large) {
-    List<Entry> entries = value.entries();
+      ValueOutputs large,
+      @Nullable Rest rest) {
     @Nullable Object[] outputs = NO_OUTPUTS;
     applying = callers.size() == 0 ? null : callers;
     try {
-      outputs = pipeline.execute(instance, time, value, verdicts, skips, large);
+      outputs =
+          rest != null
+              ? rest.run()
+              : pipeline.execute(instance, time, value, verdicts, skips, large);
     } catch (MachineFailedException failed) {
+      MachineFailure failure = describe(failed, value, verdicts, callers);
+      MachineFailure.First first = failure.first();
+      if (first != null && first.isUndone()) {
+        interrupted =
+            new InterruptedValue(
+                instance,
+                value,
+                time,
+                verdicts,
+                callers,
+                large,
+                requireNonNull(failed.rest),
+                new ArrayDeque<>());
+        listener.machineFailed(failure);
+        runAwaited();
+        return false;
+      }
       stopped = true;
-      MachineFailure failure = failed.failure(entries, verdicts);
       if (isDiscarding) {
         logEndedCall(failure.thrown());
       } else {
@@ -240,6 +280,81 @@ public final class Applier {
     appliedUpTo = instance;
     listener.applied(instance);
     return true;
+  }
+
+  /** Describes a failure, and finds out whether it allows an automatic skip. Rule K8. */
+  private MachineFailure describe(
+      MachineFailedException failed, Value value, List<Verdict> verdicts, Callers callers) {
+    Commands commands = Commands.of(value.entries(), verdicts);
+    MachineFailure failure = failed.failure(commands);
+    long instance = failure.instance();
+    boolean isUndone = failed.rest != null && !stopped && !queue.isAbandoned();
+    boolean canRenew = listener.canRenewMachines();
+    if (!(isUndone || canRenew)
+        || !value.marks().isFormat9()
+        || !failed.concernsOneCaller(commands)
+        || !listener.maySkipAt(instance)
+        || pipeline.thrown().mayHaveExecuted(instance)) {
+      return failure;
+    }
+    pipeline.thrown().add(instance, failed.thrownAt(), failure.problem());
+    return failure.as(new MachineFailure.First(isUndone, canRenew, callers.lastSubmittedNanos()));
+  }
+
+  /**
+   * Notes that former machines of the group on this node may have executed the values up to an
+   * instance.
+   */
+  public void noteFormerMachines(long executedUpTo) {
+    pipeline.thrown().noteExecuted(executedUpTo);
+  }
+
+  /**
+   * Continues the interrupted value without its failed command, and then the later values. Rule K9.
+   * Thread: any.
+   *
+   * @param then runs on the apply loop when the machines take other calls again
+   */
+  public void resume(Runnable then) {
+    loop.execute(() -> {
+      InterruptedValue held = interrupted;
+      if (held == null || stopped) {
+        return; // The task of the stop ends the value.
+      }
+      interrupted = null;
+      held.runDeferredAfter(() -> {
+        feed().resume();
+        finish(
+            held.instance(),
+            held.value(),
+            held.time(),
+            held.verdicts(),
+            held.callers(),
+            held.large(),
+            held.rest());
+        then.run();
+      });
+    });
+  }
+
+  /** Keeps a task of the queue until the interrupted value ends. Returns false if there is none. */
+  boolean defers(Runnable task) {
+    InterruptedValue held = interrupted;
+    return held != null && held.deferred().add(task);
+  }
+
+  /** Stops the machines for good if they wait in a value. */
+  void dropInterrupted() {
+    InterruptedValue held = interrupted;
+    if (held != null) {
+      stopped = true;
+      interrupted = null;
+      held.runDeferredAfter(() -> {
+        held.large().close();
+        feed().abandon();
+        reportLost(held.callers());
+      });
+    }
   }
 
   private void answer(
@@ -314,10 +429,10 @@ public final class Applier {
   }
 
   private void runAwaited() {
-    while (awaited != null && (stopped || awaited.element().instance <= appliedUpTo)) {
+    while (awaited != null && (isStopped() || awaited.element().instance <= appliedUpTo)) {
       AwaitedInstance due = awaited.remove();
       awaited = awaited.isEmpty() ? null : awaited;
-      (stopped ? due.otherwise : due.then).run();
+      (isStopped() ? due.otherwise : due.then).run();
     }
   }
 
@@ -365,7 +480,7 @@ public final class Applier {
           instance,
           String.format(
               "the checkpoint of group %s at instance %s was not loaded: %s",
-              listener.labels().ofGroup(group), instance, ExceptionText.quote(fault)),
+              listener.labels().ofGroup(pipeline.group), instance, ExceptionText.quote(fault)),
           fault);
       return false;
     } finally {
@@ -381,7 +496,7 @@ public final class Applier {
     loading = true; // Keeps the data directory locked, as in load().
     machines().calls().begin(machine);
     try {
-      if (stopped) {
+      if (isStopped()) {
         throw new IOException("The state machines have stopped");
       }
       trial.run();
@@ -435,7 +550,10 @@ public final class Applier {
    */
   public void stop() {
     stopped = true;
-    loop.execute(this::runAwaited);
+    loop.execute(() -> {
+      dropInterrupted();
+      runAwaited();
+    });
   }
 
   /**
@@ -465,7 +583,7 @@ public final class Applier {
         MemoryAlarm.check(fault);
         logger.error(
             "Group {}: beforeDiscard of the machine {} has failed.",
-            listener.labels().ofGroup(group),
+            listener.labels().ofGroup(pipeline.group),
             machine.getClass().getName(),
             printable(fault));
       }
@@ -475,7 +593,7 @@ public final class Applier {
   private void logEndedCall(@Nullable Throwable fault) {
     logger.info(
         "Group {}: a call of a machine has failed before the deletion of its state: {}",
-        listener.labels().ofGroup(group),
+        listener.labels().ofGroup(pipeline.group),
         fault == null ? "its result is wrong" : ExceptionText.quote(fault));
   }
 
@@ -496,6 +614,8 @@ public final class Applier {
 
   /** See {@link ApplyQueue#restart}. */
   void restart(CommandPipeline next, BooleanSupplier mayRun) {
+    noteFormerMachines(appliedUpTo);
+    next.follow(pipeline);
     pipeline = next;
     feed().clear();
     isDiscarding = false;

@@ -41,10 +41,20 @@ public interface ApplyListener {
 
   /**
    * Called instead of {@link #failed} if a call of a machine has failed in a value. The applier
-   * applies no further values, unless it is restarted.
+   * applies no further values, unless it is restarted or resumed.
    */
   default void machineFailed(MachineFailure failure) {
     failed(failure.instance(), failure.describe(labels()), failure.thrown());
+  }
+
+  /** Whether the replica allows the automatic skip of a command in an instance. Rule K8. */
+  default boolean maySkipAt(long instance) {
+    return false;
+  }
+
+  /** Whether the node can replace the machines without a restart. */
+  default boolean canRenewMachines() {
+    return false;
   }
 
   /** Called when all values up to this instance are applied. */

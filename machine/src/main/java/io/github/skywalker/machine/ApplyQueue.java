@@ -106,6 +106,9 @@ public final class ApplyQueue {
     @Override
     @NotInlined
     public void run() {
+      if (queue.applier.defers(this)) {
+        return;
+      }
       try {
         queue.applier.apply(instance, value, time, verdicts, callers);
       } finally {
@@ -115,6 +118,9 @@ public final class ApplyQueue {
 
     @Override
     public void abandon() {
+      if (queue.applier.defers(this::abandon)) {
+        return;
+      }
       try {
         queue.applier.lose(callers);
       } finally {
@@ -159,8 +165,17 @@ public final class ApplyQueue {
     if (last != null) {
       last.addTask(kind, task);
     } else {
-      gate.execute(task);
+      gate.execute(task instanceof LogGate.AfterLog ? task : deferrable(task));
     }
+  }
+
+  /** Returns a task that also waits for an {@link InterruptedValue}. */
+  private Runnable deferrable(Runnable task) {
+    return () -> {
+      if (!applier.defers(deferrable(task))) {
+        task.run();
+      }
+    };
   }
 
   /**
@@ -194,7 +209,7 @@ public final class ApplyQueue {
   /** Adds a task that replaces the effects of all instances that were added before. */
   private void coverAll(long instance, Runnable load) {
     backlogs.forEach(Backlog::markCovered);
-    inOrder(new Load(instance, load));
+    inOrder(new Load(instance, deferrable(load)));
     continueIfWaiting();
   }
 
@@ -300,9 +315,14 @@ public final class ApplyQueue {
   public void abandon() {
     synchronized (this) {
       abandoned = true;
+      loop.execute(applier::dropInterrupted);
       gate.abandon();
     }
     setReadableUpTo(Long.MAX_VALUE);
+  }
+
+  synchronized boolean isAbandoned() {
+    return abandoned;
   }
 
   /**
@@ -323,7 +343,7 @@ public final class ApplyQueue {
 
   /** Applies the instances of the backlogs, up to the last one that can be read from the log. */
   private void catchUp() {
-    for (int steps = 0; ; steps++) {
+    for (int steps = 0; !applier.defers(this::catchUp); steps++) {
       Runnable step;
       synchronized (this) {
         Backlog current = first();

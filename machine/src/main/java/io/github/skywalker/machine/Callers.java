@@ -1,6 +1,8 @@
 package io.github.skywalker.machine;
 
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,14 @@ public final class Callers {
   /** Returns the caller of the entry at this index, or null if no caller waits for it. */
   public @Nullable Caller at(int entry) {
     return entry < waiting.length ? waiting[entry] : null;
+  }
+
+  /** Returns the time of the last proposal; empty if no caller waits. */
+  OptionalLong lastSubmittedNanos() {
+    return Arrays.stream(waiting)
+        .filter(Objects::nonNull)
+        .mapToLong(Caller::submittedNanos)
+        .reduce((one, other) -> one - other > 0 ? one : other);
   }
 
   /** Returns whether the value has entries, and a caller on this node waits for each of them. */

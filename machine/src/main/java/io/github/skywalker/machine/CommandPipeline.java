@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommandPipeline {
 
-  private final int group;
+  final int group;
   private final StateMachines machines;
   private final MachineFeed feed;
   private final WakeUps wakeUps;
@@ -35,6 +36,9 @@ public final class CommandPipeline {
 
   /** Null until the group has a request with an id. */
   private @Nullable RequestTable requests;
+
+  /** Null until a command has thrown, or the replica has had other machines. */
+  private @Nullable ThrownCommands thrown;
 
   private final SessionTable sessions;
 
@@ -196,45 +200,82 @@ public final class CommandPipeline {
       commands = FeedPass.withoutSteps(commands);
       hasSteps = false;
     }
-    @Nullable Object[] outputs;
-    try (FeedPass messages = hasSteps ? new FeedPass(feed.state, commands, time) : null) {
-      var pass =
-          new MachinePass(
-              group,
-              instance,
-              now,
-              value.marks(),
-              skipped,
-              messages,
-              large,
-              machines,
-              versions,
-              this);
-      outputs =
-          executeInSessions(
-              instance, time, messages == null ? commands : messages.due, pass, large);
-      if (messages != null && !machines.areStopped()) {
-        messages.finish(outputs);
-      }
-    }
+    FeedPass messages = hasSteps ? large.own(new FeedPass(feed.state, commands, time)) : null;
+    var pass =
+        new MachinePass(
+            group,
+            instance,
+            now,
+            value.marks(),
+            skipped,
+            messages,
+            large,
+            machines,
+            versions,
+            this);
+    Commands due = messages == null ? commands : messages.due;
+    SessionTable.Pass inSessions =
+        due.spans().isEmpty() ? null : sessions.new Pass(instance, time, due);
+    IntToLongFunction owners =
+        inSessions == null || notes == null ? _ -> SessionOwners.NODE : inSessions::ownerOf;
+    return finish(
+        new Begun(pass, inSessions, commands, value.entries().size(), next, woken, history),
+        () -> pass.execute(inSessions == null ? due : inSessions.due, owners));
+  }
 
+  /**
+   * A value whose stages have decided about its commands.
+   *
+   * @param inSessions null if no command belongs to a session
+   * @param next the versions after the value
+   */
+  private record Begun(
+      MachinePass pass,
+      SessionTable.@Nullable Pass inSessions,
+      Commands commands,
+      int entries,
+      MachineVersions next,
+      List<StateMachine> woken,
+      @Nullable HistorySource history) {}
+
+  /** Calls the machines, and then ends the value in each stage. */
+  @NotInlined
+  private @Nullable Object[] finish(Begun value, MachineFailedException.Rest calls)
+      throws ExecutionFailedException {
+    long instance = value.pass.instance();
+    long time = value.pass.now().toEpochMilli();
+    @Nullable Object[] outputs;
+    try {
+      outputs = calls.run();
+    } catch (MachineFailedException failed) {
+      throw failed.leaving(rest -> finish(value, rest));
+    }
+    if (value.inSessions != null) {
+      outputs =
+          value.inSessions.finish(
+              outputs, value.pass.large(), id -> !machines.hasExecuted(id, instance));
+    }
+    FeedPass messages = value.pass.messages();
+    if (messages != null && !machines.areStopped()) {
+      messages.finish(outputs);
+    }
     if (requests != null) {
       requests.kept.reached(instance);
     }
     // A higher version applies from the next instance on. Rule U1.
-    versions.set(next, instance, machines);
+    versions.set(value.next, instance, machines);
     if (!machines.areStopped()) {
-      wakeUps.end(instance, woken);
+      wakeUps.end(instance, value.woken);
       wakeUps.findNext(instance, time);
       feed.end(instance, time, versions, machines.isUsed(feed.machineId()));
-      if (notes != null && history != null) {
-        history.recordInto(null);
+      if (notes != null && value.history != null) {
+        value.history.recordInto(null);
         notes.end();
       }
     }
     notes = null;
     lastMillis = time;
-    return commands.byEntry(outputs, value.entries().size());
+    return value.commands.byEntry(outputs, value.entries);
   }
 
   /** Sets {@link #notes}, and returns their source; null if no machine has one. */
@@ -276,18 +317,22 @@ public final class CommandPipeline {
     return hasSteps;
   }
 
-  @NotInlined
-  private @Nullable Object[] executeInSessions(
-      long instance, long time, Commands commands, MachinePass last, ValueOutputs large)
-      throws ExecutionFailedException {
-    if (commands.spans().isEmpty()) {
-      return last.execute(commands, _ -> SessionOwners.NODE);
+  /** Returns the facts about failures and former machines, which the first call creates. */
+  ThrownCommands thrown() {
+    if (thrown == null) {
+      thrown = new ThrownCommands();
     }
-    SessionTable.Pass pass = sessions.new Pass(instance, time, commands);
-    return pass.finish(
-        last.execute(pass.due, notes == null ? _ -> SessionOwners.NODE : pass::ownerOf),
-        large,
-        id -> !machines.hasExecuted(id, instance));
+    return thrown;
+  }
+
+  /** Takes the {@link #thrown} facts of the pipeline that this one replaces. */
+  void follow(CommandPipeline former) {
+    thrown = former.thrown();
+  }
+
+  /** Returns the result of the skipped command with an index among the {@link Commands}. */
+  FirstResult resultOfSkipped(long instance, int index) {
+    return thrown == null ? FirstResult.Refusal.SKIPPED : thrown.resultOf(instance, index);
   }
 
   /** Writes the outputs that the next start cannot get from an execution of the log. */

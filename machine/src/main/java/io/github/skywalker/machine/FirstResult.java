@@ -1,5 +1,6 @@
 package io.github.skywalker.machine;
 
+import io.github.skywalker.util.ExceptionText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,19 @@ public sealed interface FirstResult {
    */
   record Executed(long instance, @Nullable Object output, boolean isOutputKnown)
       implements FirstResult {}
+
+  /**
+   * The command has thrown on this replica, and the group has skipped it. Rule K8.
+   *
+   * @param detail the explanation for the caller, with the exception
+   */
+  record Thrown(String detail) implements FirstResult {
+    static Thrown of(String problem) {
+      return new Thrown(
+          "the command has thrown, and was skipped without any effect: "
+              + ExceptionText.quote(problem));
+    }
+  }
 
   /** The reason why a request is not executed, and gets no earlier result. */
   enum Refusal implements FirstResult {

@@ -5,7 +5,9 @@ import io.github.skywalker.api.FailedExecution;
 import io.github.skywalker.api.LogFormat;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.MemoryAlarm;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -102,9 +104,15 @@ public final class MachineCalls {
   @Nullable Object[] execute(
       StateMachine machine, long instance, List<Execution> executions, Holder holder)
       throws MachineFailedException {
+    return executeRest(machine, instance, executions, new Outputs(executions.size(), holder));
+  }
+
+  /** Executes the entries that have no output yet. */
+  private @Nullable Object[] executeRest(
+      StateMachine machine, long instance, List<Execution> executions, Outputs outputs)
+      throws MachineFailedException {
     Method method = METHOD.get(machine.getClass());
-    int count = executions.size(); // The machine may change the list.
-    Outputs outputs = new Outputs(count, holder);
+    int count = outputs.all.length; // The machine may change the list.
     begin(machine.machineId());
     try {
       int format = count == 0 ? LogFormat.present() : executions.getFirst().format();
@@ -115,9 +123,20 @@ public final class MachineCalls {
           method == Method.EXECUTE
               ? OptionalInt.of(outputs.count)
               : FailedExecution.find(fault, executions.size() == count ? executions : List.of());
-      throw only.isPresent()
-          ? new MachineFailedException(failure, only.getAsInt(), only.getAsInt() + 1)
-          : new MachineFailedException(failure, 0, count);
+      if (only.isEmpty()) {
+        throw new MachineFailedException(failure, 0, count);
+      }
+      var failed = new MachineFailedException(failure, only.getAsInt(), only.getAsInt() + 1);
+      if (method != Method.EXECUTE_ALL
+          && only.getAsInt() == outputs.count
+          && hasUndone(machine, fault)) {
+        failed.rest =
+            () -> {
+              outputs.all[outputs.count++] = FirstResult.Thrown.of(failure.problem());
+              return executeRest(machine, instance, executions, outputs);
+            };
+      }
+      throw failed;
     } finally {
       end();
     }
@@ -127,6 +146,16 @@ public final class MachineCalls {
           new MachineFailure(group, instance, calledMachine, problem, null, List.of()), 0, count);
     }
     return outputs.all;
+  }
+
+  private static boolean hasUndone(StateMachine machine, Throwable fault) {
+    try {
+      return machine.hasUndoneFailure();
+    } catch (RuntimeException second) {
+      fault.addSuppressed(
+          new IllegalStateException("hasUndoneFailure has thrown: " + ExceptionText.of(second)));
+      return false;
+    }
   }
 
   @SuppressWarnings("NullAway") // does not see the annotation of the outputs in another module
@@ -145,7 +174,12 @@ public final class MachineCalls {
           outputs.accept(output);
         }
       }
-      case EXECUTE_EACH -> machine.executeEach(executions, outputs);
+      case EXECUTE_EACH ->
+          machine.executeEach(
+              outputs.count == 0
+                  ? executions
+                  : new ArrayList<>(executions.subList(outputs.count, outputs.all.length)),
+              outputs);
     }
     return outputs;
   }

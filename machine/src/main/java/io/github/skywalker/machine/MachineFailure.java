@@ -5,6 +5,7 @@ import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Labels;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param thrown the exception; null if the machine has returned a wrong number of outputs
  * @param commands the command that has failed. Several if the machine executes them in one call,
  *     and none if the call was for the time.
+ * @param first null unless the failure may lead to an automatic skip
  */
 public record MachineFailure(
     int group,
@@ -21,7 +23,30 @@ public record MachineFailure(
     int machine,
     String problem,
     @Nullable Throwable thrown,
-    List<Command> commands) {
+    List<Command> commands,
+    @Nullable First first) {
+
+  /**
+   * A caller's command has thrown, and this replica has never executed its instance. Rule K8.
+   *
+   * @param isUndone whether the machines have undone the command, and wait in the middle of its
+   *     value. They stay there until {@link Applier#resume} or {@link Applier#stop}.
+   * @param canRenew whether the node can create new machines
+   * @param proposedNanos a time before the value existed; empty if no caller on this node waits
+   */
+  public record First(boolean isUndone, boolean canRenew, OptionalLong proposedNanos) {}
+
+  /** Creates a failure at which the replica waits for an operator. */
+  public MachineFailure(
+      int group,
+      long instance,
+      int machine,
+      String problem,
+      @Nullable Throwable thrown,
+      List<Command> commands) {
+    this(group, instance, machine, problem, thrown, commands, null);
+  }
+
   /** Escapes and shortens the problem. */
   public MachineFailure {
     problem = ExceptionText.line(problem);
@@ -36,6 +61,15 @@ public record MachineFailure(
   /** Returns this failure with the commands that may have caused it. */
   MachineFailure at(List<Command> found) {
     return new MachineFailure(group, instance, machine, problem, thrown, List.copyOf(found));
+  }
+
+  MachineFailure as(First found) {
+    return new MachineFailure(group, instance, machine, problem, thrown, commands, found);
+  }
+
+  /** Whether a decision skips the one command of this failure. */
+  public boolean isEndedBy(Skip skip) {
+    return skip.instance() == instance && numbers().equals(List.of(skip.command()));
   }
 
   /** Returns the resource whose lack the exception or one of its causes shows. */

@@ -7,6 +7,7 @@ import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.machine.MachineFailedException.Rest;
 import io.github.skywalker.machine.history.InstanceNotes;
 import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.NotInlined;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * The last stage of the {@link CommandPipeline} for one value. It drops repeated request ids, and
  * passes the other commands to their machines. Thread: apply loop.
  *
- * @param skipped the indexes of the commands that an operator has skipped. Rule K3.
+ * @param skipped the indexes of the commands that are skipped. Rule K3.
  * @param messages the messages and replies of the value; null if it has no steps of the feed
  * @param large takes the large outputs
  */
@@ -40,6 +41,8 @@ record MachinePass(
     StateMachines machines,
     ExecutedVersions versions,
     CommandPipeline pipeline) {
+
+  private static final @Nullable Object[] NO_RESULTS = {};
 
   /**
    * Executes the commands that are due, and returns the output of each command.
@@ -58,12 +61,34 @@ record MachinePass(
           machine == Entry.TIME_RESET || machine == Entry.RAISE_VERSIONS || machine == Entry.SKIP;
       isDue[i] = commands.verdicts().get(i) == Verdict.EXECUTE && !isBuiltIn;
     }
-    for (int i = 0; i < isDue.length; i++) {
-      if (isDue[i] && !machines.areStopped()) {
-        executeFrom(i, commands, owners, isDue, outputs);
+    return executeDue(commands, owners, isDue, outputs, null);
+  }
+
+  /**
+   * Executes the due commands, one machine after the other.
+   *
+   * @param interrupted the rest of the commands of the last machine; null if there is none
+   */
+  private @Nullable Object[] executeDue(
+      Commands commands,
+      IntToLongFunction owners,
+      boolean[] isDue,
+      @Nullable Object[] outputs,
+      @Nullable Rest interrupted)
+      throws ExecutionFailedException {
+    try {
+      if (interrupted != null) {
+        var _ = interrupted.run();
       }
+      for (int i = 0; i < isDue.length; i++) {
+        if (isDue[i] && !machines.areStopped()) {
+          executeFrom(i, commands, owners, isDue, outputs);
+        }
+      }
+      return outputs;
+    } catch (MachineFailedException failed) {
+      throw failed.leaving(rest -> executeDue(commands, owners, isDue, outputs, rest));
     }
-    return outputs;
   }
 
   /**
@@ -83,7 +108,6 @@ record MachinePass(
     StateMachine machine = machines.forCommand(id, instance);
     int[] indexes = new int[entries.size() - first];
     int count = 0;
-    // The requests that are executed now, with the index of their entry, and repeated entries.
     Map<RequestId, Integer> requested = Map.of();
     Map<Integer, RequestId> repeated = Map.of();
     for (int i = first; i < isDue.length; i++) {
@@ -93,10 +117,12 @@ record MachinePass(
       }
       isDue[i] = false;
       RequestId request = entry.request();
-      if (skipped.get(i)) {
-        outputs[i] = FirstResult.Refusal.SKIPPED;
-      } else if (request != null) {
+      // The search advances the table, also on a replica that passes the command to its machine.
+      if (request != null && (marks.isFormat9() || !skipped.get(i))) {
         outputs[i] = find(request, commands.entry(i));
+      }
+      if (skipped.get(i)) {
+        outputs[i] = pipeline.resultOfSkipped(instance, i);
       }
       if (outputs[i] != null) {
         continue;
@@ -117,17 +143,65 @@ record MachinePass(
         requested.isEmpty()
             ? null
             : pipeline.recentOutputs(machine, instance, now.toEpochMilli(), requested.size());
-    if (isNew && count > 0) {
-      InstanceNotes notes = pipeline.notes();
-      if (notes != null) {
-        notes.executing(executions, position -> owners.applyAsLong(indexes[position]));
+    InstanceNotes notes = pipeline.notes();
+    if (notes != null) {
+      notes.executing(executions, position -> owners.applyAsLong(indexes[position]));
+    }
+    boolean isCalled = isNew && count > 0;
+    RequestMeter meter = isCalled ? machines.source().meter() : null;
+    RequestMeter.Call measured =
+        meter == null ? null : meter.begin(group, machine, commands, indexes, count);
+    Batch batch = new Batch(commands, indexes, requested, repeated, isNew, recent, measured);
+    var _ = finish(batch, outputs, () -> isCalled ? call(machine, executions, batch) : NO_RESULTS);
+  }
+
+  /**
+   * The due commands of one machine.
+   *
+   * @param indexes the index of each execution among the commands
+   * @param requested the requests that are executed now, with the index of their entry
+   * @param repeated the further entries of these requests
+   * @param isNew false if the stored state of the machine contains the value
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record Batch(
+      Commands commands,
+      int[] indexes,
+      Map<RequestId, Integer> requested,
+      Map<Integer, RequestId> repeated,
+      boolean isNew,
+      @Nullable RecentOutputs recent,
+      RequestMeter.@Nullable Call measured) {}
+
+  /** Runs the call of a machine, and takes its results. */
+  private @Nullable Object[] finish(Batch batch, @Nullable Object[] outputs, Rest call)
+      throws ExecutionFailedException {
+    @Nullable Object[] results;
+    try {
+      results = call.run();
+    } catch (MachineFailedException failed) {
+      if (batch.measured != null && failed.rest != null) {
+        batch.measured.executed(failed.thrownAt(), null);
       }
-      call(machine, executions, indexes, outputs, commands, recent);
+      int index = failed.inValue(position -> batch.indexes[position]).thrownAt();
+      RequestId request = index < 0 ? null : batch.commands.headers().get(index).request();
+      if (request != null && batch.repeated.containsValue(request)) {
+        failed.rest = null; // A replica that knows the skip executes the repetition in its place.
+      }
+      throw failed.leaving(rest -> finish(batch, outputs, rest));
     }
-    if (!requested.isEmpty()) {
-      remember(requested, commands, outputs, isNew, recent);
-      repeated.forEach((i, request) -> outputs[i] = find(request, commands.entry(i)));
+    for (int position = 0; position < results.length; position++) {
+      outputs[batch.indexes[position]] = results[position];
     }
+    if (batch.measured != null) {
+      batch.measured.end();
+    }
+    if (!batch.requested.isEmpty()) {
+      batch.requested.values().removeIf(i -> outputs[i] instanceof FirstResult.Thrown);
+      remember(batch.requested, batch.commands, outputs, batch.isNew, batch.recent);
+      batch.repeated.forEach((i, request) -> outputs[i] = find(request, batch.commands.entry(i)));
+    }
+    return outputs;
   }
 
   private @Nullable FirstResult find(RequestId request, Entry entry) {
@@ -188,47 +262,27 @@ record MachinePass(
     return executions;
   }
 
-  private void call(
-      StateMachine machine,
-      List<Execution> executions,
-      int[] indexes,
-      @Nullable Object[] outputs,
-      Commands commands,
-      @Nullable RecentOutputs recent)
+  private @Nullable Object[] call(StateMachine machine, List<Execution> executions, Batch batch)
       throws MachineFailedException {
-    List<Entry> entries = commands.headers();
-    RequestMeter meter = machines.source().meter();
-    RequestMeter.Call measured =
-        meter == null ? null : meter.begin(group, machine, commands, indexes, executions.size());
-    @Nullable Object[] results;
-    try {
-      results =
-          machines
-              .calls()
-              .execute(
-                  machine,
-                  instance,
-                  executions,
-                  (position, output) -> {
-                    if (measured != null) {
-                      measured.executed(position, output);
-                    }
-                    RequestId request =
-                        recent == null ? null : entries.get(indexes[position]).request();
-                    if (recent != null && request != null) {
-                      recent.add(request, output);
-                    }
-                    return hold(indexes[position], output);
-                  });
-    } catch (MachineFailedException failed) {
-      throw failed.inValue(position -> indexes[position]);
-    }
-    for (int position = 0; position < results.length; position++) {
-      outputs[indexes[position]] = results[position];
-    }
-    if (measured != null) {
-      measured.end();
-    }
+    RecentOutputs recent = batch.recent;
+    return machines
+        .calls()
+        .execute(
+            machine,
+            instance,
+            executions,
+            (position, output) -> {
+              if (batch.measured != null) {
+                batch.measured.executed(position, output);
+              }
+              int index = batch.indexes[position];
+              RequestId request =
+                  recent == null ? null : batch.commands.headers().get(index).request();
+              if (recent != null && request != null) {
+                recent.add(request, output);
+              }
+              return hold(index, output);
+            });
   }
 
   private @Nullable Object hold(int command, @Nullable Object output) {

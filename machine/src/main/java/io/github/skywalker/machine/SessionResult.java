@@ -1,5 +1,7 @@
 package io.github.skywalker.machine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +32,14 @@ public record SessionResult(Kind kind, long number, @Nullable Object output) {
     /** The session does not exist, so the entry has no effect. */
     EXPIRED,
     /** A session was opened. */
-    OPENED
+    OPENED,
+    /** See {@link FirstResult.Thrown}. The output is its detail in UTF-8. */
+    THROWN
+  }
+
+  /** Returns the explanation of a result of the kind {@link Kind#THROWN}. */
+  public String detail() {
+    return output instanceof byte[] text ? new String(text, UTF_8) : "";
   }
 
   static SessionResult of(Kind kind) {

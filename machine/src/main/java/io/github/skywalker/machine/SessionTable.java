@@ -1,5 +1,7 @@
 package io.github.skywalker.machine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.github.skywalker.machine.Commands.Span;
 import io.github.skywalker.machine.OpenSessions.Session;
 import io.github.skywalker.machine.OpenSessions.Use;
@@ -44,7 +46,13 @@ final class SessionTable {
 
   /** The kinds of stored results. A checkpoint holds their positions in this list. */
   private static final List<Kind> STORED =
-      List.of(Kind.EXECUTED, Kind.OUTPUT_LOST, Kind.CANCELLED, Kind.UNKNOWN, Kind.CONFLICT);
+      List.of(
+          Kind.EXECUTED,
+          Kind.OUTPUT_LOST,
+          Kind.CANCELLED,
+          Kind.UNKNOWN,
+          Kind.CONFLICT,
+          Kind.THROWN);
 
   private final OpenSessions sessions;
   private final StoredResults store;
@@ -163,6 +171,7 @@ final class SessionTable {
         int first = decision.span.first();
         for (int i = first; i < first + decision.repeated; i++) {
           if (outputs[i] instanceof SessionResult stored
+              && stored.kind() != Kind.THROWN
               && stored.output() instanceof byte[] bytes) {
             outputs[i] =
                 new SessionResult(stored.kind(), stored.number(), large.hold(bytes.clone()));
@@ -238,6 +247,9 @@ final class SessionTable {
           case TOO_OLD -> new SessionResult(Kind.UNKNOWN, time, null);
           case AHEAD, TOO_MANY_CALLERS -> new SessionResult(Kind.CANCELLED, time, null);
         };
+      }
+      if (output instanceof FirstResult.Thrown(String detail)) {
+        return new SessionResult(Kind.THROWN, 0, detail.getBytes(UTF_8));
       }
       if (!(output instanceof FirstResult.Executed first)) {
         return new SessionResult(isKnown ? Kind.EXECUTED : Kind.OUTPUT_LOST, instance, output);

@@ -4,6 +4,7 @@ import io.github.skywalker.machine.BuiltInState.Verdict;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -16,9 +17,9 @@ public record Skips(List<Skip> all) {
   /** No command is skipped. */
   public static final Skips NONE = new Skips(List.of());
 
-  /** Copies the list. */
+  /** Copies the list, in the order of the instances. */
   public Skips {
-    all = List.copyOf(all);
+    all = all.stream().sorted(Comparator.comparingLong(Skip::instance)).toList();
   }
 
   /** Returns the decisions in a value. */
@@ -64,6 +65,17 @@ public record Skips(List<Skip> all) {
     return new Skips(more);
   }
 
+  /** Returns the decisions that a replica needs for the values in a range of instances. */
+  public Skips concerning(long first, long last) {
+    return new Skips(
+        all.stream().filter(skip -> skip.decidedAt() >= first && skip.instance() <= last).toList());
+  }
+
+  /** Returns at most this number of decisions, for the highest instances. */
+  public Skips newest(int most) {
+    return all.size() <= most ? this : new Skips(all.subList(all.size() - most, all.size()));
+  }
+
   /** Whether there is no decision. */
   public boolean isEmpty() {
     return all.isEmpty();
@@ -79,15 +91,31 @@ public record Skips(List<Skip> all) {
    * caller must not change them.
    */
   BitSet indexesIn(long instance, List<Verdict> verdicts) {
-    BitSet skipped = all.isEmpty() ? NO_INDEXES : new BitSet();
-    for (int k = 0; k < all.size(); k++) {
+    int first = indexFrom(instance);
+    int end = indexFrom(instance + 1);
+    BitSet skipped = first == end ? NO_INDEXES : new BitSet();
+    for (int k = first; k < end; k++) {
       Skip skip = all.get(k);
-      for (int i = 0, command = 0; skip.instance() == instance && i < verdicts.size(); i++) {
+      for (int i = 0, command = 0; i < verdicts.size(); i++) {
         if (verdicts.get(i) == Verdict.EXECUTE && ++command == skip.command()) {
           skipped.set(i);
         }
       }
     }
     return skipped;
+  }
+
+  /** Returns the number of decisions about lower instances. */
+  private int indexFrom(long instance) {
+    int low = 0;
+    for (int high = all.size(); low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (all.get(middle).instance() < instance) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
   }
 }

@@ -27,6 +27,9 @@ final class ValueOutputs implements AutoCloseable {
 
   private long heldBytes;
 
+  /** Null if the value has no steps of the feed. */
+  private @Nullable FeedPass messages;
+
   /** The last result of {@link #copyNewest}. */
   private Map<HeldBytes, byte[]> copied = Map.of();
 
@@ -38,6 +41,12 @@ final class ValueOutputs implements AutoCloseable {
   ValueOutputs(SpillStore store, boolean hasCallers) {
     this.store = store;
     this.hasCallers = hasCallers;
+  }
+
+  /** Returns a pass, whose results of messages {@link #close} then releases too. */
+  FeedPass own(FeedPass pass) {
+    messages = pass;
+    return pass;
   }
 
   /** Returns whether a caller may get the arrays of the outputs, and change them. */
@@ -111,6 +120,10 @@ final class ValueOutputs implements AutoCloseable {
   /** Releases all outputs. */
   @Override
   public void close() {
+    if (messages != null) {
+      messages.close();
+      messages = null;
+    }
     if (held != null) {
       held.forEach(HeldBytes::release);
       held = null;

@@ -73,6 +73,7 @@ final class FaultyCounters implements AutoCloseable {
   private final Counter[] machines = new Counter[PLACES];
   private final boolean isEphemeral;
   private final boolean hasCheckpoints;
+  private final boolean skips;
 
   private final class Counter implements QueryMachine, StreamCheckpoint {
     private final int place;
@@ -162,13 +163,18 @@ final class FaultyCounters implements AutoCloseable {
 
   /** The replicas compare their states only on request, as in a young group with the defaults. */
   static FaultyCounters withoutRounds(Path directory) throws IOException {
-    return new FaultyCounters(directory, 1000, false, true, Integer.MAX_VALUE);
+    return new FaultyCounters(directory, 1000, false, true, Integer.MAX_VALUE, false);
+  }
+
+  /** Unlike the others, this group skips a command that throws everywhere. */
+  static FaultyCounters skipping(Path directory) throws IOException {
+    return new FaultyCounters(directory, 5, false, true, DIGEST_INSTANCES, true);
   }
 
   private FaultyCounters(
       Path directory, int keptInstances, boolean isEphemeral, boolean hasCheckpoints)
       throws IOException {
-    this(directory, keptInstances, isEphemeral, hasCheckpoints, DIGEST_INSTANCES);
+    this(directory, keptInstances, isEphemeral, hasCheckpoints, DIGEST_INSTANCES, false);
   }
 
   private FaultyCounters(
@@ -176,8 +182,10 @@ final class FaultyCounters implements AutoCloseable {
       int keptInstances,
       boolean isEphemeral,
       boolean hasCheckpoints,
-      int digestInstances)
+      int digestInstances,
+      boolean skips)
       throws IOException {
+    this.skips = skips;
     this.digestInstances = digestInstances;
     this.keptInstances = keptInstances;
     this.isEphemeral = isEphemeral;
@@ -213,6 +221,7 @@ final class FaultyCounters implements AutoCloseable {
                       machines[place] = new Counter(place);
                       options
                           .machine(machines[place])
+                          .skipFailedCommands(skips)
                           .digestInstances(digestInstances)
                           .checkpointInstances(40)
                           .keptCheckpoints(1)

@@ -35,7 +35,9 @@ final class HiddenExceptionsTest {
     try (ManagedCluster cluster = new ManagedCluster(directory, 3)) {
       cluster.managedOptions =
           managed ->
-              managed.groupType("fragile", group -> group.machine(FailedCommandTest.fragile()));
+              managed.groupType(
+                  "fragile",
+                  group -> group.machine(FailedCommandTest.fragile()).skipFailedCommands(false));
       cluster.startFirst(3).catalog(0).createGroup("a", "fragile", 3).join();
       var group = cluster.node(0).group("a");
 
@@ -82,7 +84,9 @@ final class HiddenExceptionsTest {
         ManagedCluster cluster = new ManagedCluster(directory, 4)) {
       cluster.managedOptions =
           managed ->
-              managed.groupType("fragile", group -> group.machine(FailedCommandTest.fragile()));
+              managed.groupType(
+                  "fragile",
+                  group -> group.machine(FailedCommandTest.fragile()).skipFailedCommands(false));
       cluster.startFirst(4).catalog(0).createGroup("a", "fragile", 3).join();
       for (int place = 0; place < 4; place++) {
         cluster.awaitSettled(place, layout -> layout.group("a").isPresent());

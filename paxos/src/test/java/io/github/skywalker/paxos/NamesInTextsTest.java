@@ -123,7 +123,10 @@ final class NamesInTextsTest {
             managed ->
                 managed
                     .replaceAfter(Duration.ofSeconds(20))
-                    .groupType("fragile", group -> group.machine(FailedCommandTest.fragile()));
+                    .groupType(
+                        "fragile",
+                        group ->
+                            group.machine(FailedCommandTest.fragile()).skipFailedCommands(false));
         Node door = cluster.startFirst(4).node(0);
         door.control().catalog().createGroup("orders", ManagedCluster.TYPE, 3).join();
         door.control().catalog().createGroup("jobs", "fragile", 3).join();
@@ -206,7 +209,9 @@ final class NamesInTextsTest {
   private static int createFragile(ManagedCluster cluster, String name) throws IOException {
     cluster.managedOptions =
         managed ->
-            managed.groupType("fragile", group -> group.machine(FailedCommandTest.fragile()));
+            managed.groupType(
+                "fragile",
+                group -> group.machine(FailedCommandTest.fragile()).skipFailedCommands(false));
     return cluster.startFirst(1).catalog(0).createGroup(name, "fragile", 1).join();
   }
 

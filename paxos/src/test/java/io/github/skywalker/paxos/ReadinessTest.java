@@ -65,7 +65,8 @@ final class ReadinessTest {
   }
 
   private void release(GroupType type) {
-    cluster.managedOptions = managed -> managed.groupType(TYPE, type).replaceAfter(replaceAfter);
+    GroupType waiting = group -> type.configure(group.skipFailedCommands(false));
+    cluster.managedOptions = managed -> managed.groupType(TYPE, waiting).replaceAfter(replaceAfter);
   }
 
   private void found(int nodes, GroupType type) throws IOException {

@@ -80,6 +80,12 @@ public final class Quota {
     return true;
   }
 
+  /** Takes a place beyond all bounds, for a request without bytes that the others wait for. */
+  public void takeAnyway() {
+    TAKEN.incrementAndGet(this);
+    within.takeAnyway();
+  }
+
   /** Frees the place of a request of a size. */
   public void giveBack(int bytes) {
     giveBack(1, bytes);

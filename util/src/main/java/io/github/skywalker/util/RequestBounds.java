@@ -129,6 +129,10 @@ public final class RequestBounds {
   }
 
   /** Frees the places of requests with {@code size} bytes together. */
+  void takeAnyway() {
+    requests.takeAnyway(1);
+  }
+
   void giveBack(int shard, int count, long size) {
     requests.giveBack(shard, count);
     bytes.giveBack(shard, size);

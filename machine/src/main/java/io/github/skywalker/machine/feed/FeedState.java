@@ -165,6 +165,13 @@ public final class FeedState {
     return own().effects;
   }
 
+  /** Continues the present value, possibly on another thread. */
+  public void resume() {
+    if (tables != EMPTY) {
+      tables.effects.resume();
+    }
+  }
+
   /** Refuses messages from this value on, for a time. A deletion may fail. Rule O17. */
   public void seal(long millis) {
     own().sealedMillis = OptionalLong.of(millis);

@@ -60,6 +60,10 @@ final class PendingEffects implements Effects {
     executing = Thread.currentThread();
   }
 
+  void resume() {
+    executing = executing == null ? null : Thread.currentThread();
+  }
+
   private void requireExecution() {
     if (!Thread.currentThread().equals(executing)) {
       throw new IllegalStateException(

@@ -176,8 +176,8 @@ final class Proposal implements Runnable {
   }
 
   private ProposeResult cancelledByGroup(SessionReply reply) {
-    if (reply.groupMillis() <= 0) {
-      return SKIPPED;
+    if (reply.groupMillis() <= 0) { // Rules K3, K8.
+      return reply.detail().isEmpty() ? SKIPPED : ProposeResult.of(Status.CONFLICT, reply.detail());
     }
     return how.requestId().filter(id -> !id.hasTime()).isPresent()
         ? Replies.TOO_MANY_CALLERS

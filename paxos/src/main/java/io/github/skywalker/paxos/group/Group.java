@@ -299,6 +299,11 @@ public final class Group {
     }
 
     @Override
+    public long lastAtStart() {
+      return checkpointing == null ? Long.MAX_VALUE : checkpointing.cleaner().lastAtStart();
+    }
+
+    @Override
     public void publish() {
       services.resources().changes().publish(id());
     }

@@ -189,6 +189,7 @@ public final class GroupOpener {
     String fault = refusal != null ? refusal : fill(kept, returns ? 0 : hint, replica, opened);
     if (returns) {
       replica.releaseKeptPromise();
+      opened.applier().noteFormerMachines(hint);
     }
     if (returns && hint > replica.chosenUpTo()) {
       replica.learnAgain(hint);

@@ -24,6 +24,7 @@ import io.github.skywalker.paxos.group.log.LogReaders;
 import io.github.skywalker.paxos.group.services.NodeServices;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.SkippedCommands;
 import io.github.skywalker.paxos.runtime.changes.Breaks;
 import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
@@ -74,6 +75,7 @@ public final class NodeMonitors {
   private final AtomicBoolean isExamining = new AtomicBoolean();
   private final CertificateCheck certificate;
   private final TimeCheck time;
+  private final SkippedCommands skipped;
   private final Supplier<List<Health.Problem>> clockWarnings;
   private final WarningLog warningLog;
   private final ServiceMonitor service;
@@ -151,6 +153,7 @@ public final class NodeMonitors {
             links::links,
             changes.subscribe("missing replicas").withProgress().dependingOn(facts),
             resources.labels());
+    this.skipped = resources.observer().skipped;
     this.health =
         new HealthCheck(
             resources,
@@ -185,6 +188,7 @@ public final class NodeMonitors {
             diskWarnings(),
             logWarnings(),
             readers.warnings(),
+            skipped.warnings(),
             peers.outrunCopies.warnings(),
             backlogWarnings())
         .flatMap(List::stream)

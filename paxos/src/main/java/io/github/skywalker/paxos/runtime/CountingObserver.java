@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.runtime;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.util.Clock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -22,10 +23,12 @@ public final class CountingObserver implements NodeObserver {
   public final LongAdder checkpoints = new LongAdder();
   public final LongAdder failedCheckpoints = new LongAdder();
   public final Map<RepairCause, Long> repairs = new ConcurrentHashMap<>();
+  public final SkippedCommands skipped;
 
   private final NodeObserver users;
 
-  public CountingObserver(NodeObserver users) {
+  public CountingObserver(NodeObserver users, Clock clock) {
+    this.skipped = new SkippedCommands(clock);
     this.users = users;
   }
 
@@ -67,6 +70,12 @@ public final class CountingObserver implements NodeObserver {
   public void repairing(int group, RepairCause cause, String detail) {
     repairs.merge(cause, 1L, Long::sum);
     users.repairing(group, cause, detail);
+  }
+
+  @Override
+  public void commandSkipped(int group, long instance, String problem) {
+    skipped.add(group, instance, problem);
+    users.commandSkipped(group, instance, problem);
   }
 
   @Override

@@ -56,7 +56,7 @@ public record NodeResources(
       throws IOException {
     NodeLabels labels = new NodeLabels(options.self());
     Loops loops = new Loops(world, options);
-    CountingObserver observer = new CountingObserver(options.observer());
+    CountingObserver observer = new CountingObserver(options.observer(), world.clock());
     LogObserver written = new LogObserver(loops, observer);
     BoundAddress address = null;
     NodeStorage storage = null;

@@ -68,7 +68,11 @@ final class SkippedCommandTest {
         builder -> {
           FragileMachine machine = release.get();
           machines.add(machine);
-          tuning.accept(builder.machine(machine).maxElectionDelay(Duration.ofMillis(100)));
+          tuning.accept(
+              builder
+                  .machine(machine)
+                  .skipFailedCommands(false)
+                  .maxElectionDelay(Duration.ofMillis(100)));
         };
     nodes.managedOptions = managed -> managed.groupType(FragileMachine.TYPE, type);
   }

@@ -39,7 +39,7 @@ final class CountingObserverTest {
         (NodeObserver)
             Proxy.newProxyInstance(
                 NodeObserver.class.getClassLoader(), new Class<?>[] {NodeObserver.class}, receiver);
-    NodeObserver counting = new CountingObserver(users);
+    NodeObserver counting = new CountingObserver(users, () -> 0);
     List<String> sent = new ArrayList<>();
     for (Method method : NodeObserver.class.getMethods()) {
       Class<?>[] types = method.getParameterTypes();

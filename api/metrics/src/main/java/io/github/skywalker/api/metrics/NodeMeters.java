@@ -154,6 +154,11 @@ final class NodeMeters {
           now -> now.repairs().begun().getOrDefault(cause, 0L));
     }
     counter(
+        "skywalker.commands.skipped",
+        null,
+        "Commands that have thrown on this node, and that their groups have skipped",
+        now -> now.repairs().skippedCommands());
+    counter(
         "skywalker.elections",
         null,
         "Elections that this node has started",

@@ -40,6 +40,7 @@ final class AlertsTest {
       skywalker_groups_broken{} 0+0x80
       skywalker_groups_disputed{} 0+0x80
       skywalker_repairs_total{} 0+0x80
+      skywalker_commands_skipped_total{} 0+0x80
       skywalker_proposals_total{status="OK"} 0+1000x80
       skywalker_proposals_total{status="TIMEOUT"} 0+1x80
       skywalker_proposal_duration_seconds_bucket{le="0.016"} 0+1000x80
@@ -114,6 +115,7 @@ final class AlertsTest {
         fault("GroupsBroken", "groups_broken{} 1+0x80"),
         fault("StatesDiffer", "groups_disputed{} 1+0x80"),
         fault("ReplicaRepaired", "repairs_total{} 0+0x40 1+0x40"),
+        fault("CommandsSkipped", "commands_skipped_total{} 0+0x40 1+0x40"),
         fault("ProposalsFail", "proposals_total{status=\"TIMEOUT\"} 0+100x80"),
         fault("ProposalsSlow", "proposal_duration_seconds_bucket{le=\"0.016\"} 0+0x80"),
         fault("LogDamaged", "log_damaged{} 1+0x80"),

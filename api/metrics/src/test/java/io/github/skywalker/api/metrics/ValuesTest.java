@@ -69,7 +69,7 @@ final class ValuesTest {
                   new Lag("index", 2, 84, 0),
                   new Lag("cache", 1, 85, 3)),
               List.of(new Backlog("a", 1, 2), new Backlog("b", 1, 86))),
-          new NodeStatistics.Repairs(Map.of(RepairCause.NO_ROOM, 34L), 35, 71),
+          new NodeStatistics.Repairs(Map.of(RepairCause.NO_ROOM, 34L), 35, 71, 83),
           background());
 
   private static Map<BackgroundJob, NodeStatistics.Job> background() {
@@ -238,6 +238,7 @@ final class ValuesTest {
     values.put("groups_rebuilding", 35.0);
     values.put("groups_disputed", 71.0);
     values.put("repairs_total{cause=NO_ROOM}", 34.0);
+    values.put("commands_skipped_total", 83.0);
     values.put("elections_total", 24.0);
     values.put("elections_won_total", 25.0);
     values.put("learning_lag_instances", 26.0);

@@ -93,6 +93,9 @@ public abstract class TypedMachine<C, Q, R> implements QueryMachine, RefusingMac
       return execution.sender().isPresent()
           ? codecs.encodeRefusalOfMessage(refusal)
           : codecs.encodeRefusal(refusal);
+    } catch (RuntimeException fault) {
+      execution.effects().rollBack(savepoint); // For a subclass that undoes its changes.
+      throw fault;
     }
     return codecs.encodeResult(result);
   }

@@ -32,6 +32,13 @@ final class QuotedExceptionsTest {
   }
 
   @Test
+  void aCommandThatHasThrownIsNotToBeRepeated() {
+    assertEquals(
+        "ERR group 0 has refused the command (java.lang.Error: broken)",
+        GroupErrors.ofProposal("group 0", ProposeResult.of(Status.CONFLICT, QUOTED)));
+  }
+
+  @Test
   void anErrorHasNoMarks() {
     String error = GroupErrors.ofProposal("group 0", ProposeResult.of(Status.HALTED, QUOTED));
 

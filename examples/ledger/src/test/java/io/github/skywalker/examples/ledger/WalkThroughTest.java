@@ -68,9 +68,6 @@ final class WalkThroughTest {
   /** The instance that the output of a command has named last. It differs between runs. */
   private String instance = "";
 
-  /** The line that was typed last. After a skip, a group needs a moment until it serves. */
-  private String lastLine = "";
-
   /** Whether the page shows nodes in the order of their random ids, or any one of them. */
   private boolean hasRandomNodes;
 
@@ -187,8 +184,6 @@ final class WalkThroughTest {
 
   private void type(String prompt, String line, String expected) throws Exception {
     Matcher loop = LOOP.matcher(line);
-    boolean followsSkip = lastLine.startsWith("skywalker skip-command");
-    lastLine = line;
     if (line.startsWith("ledger cluster")) {
       startCluster(line);
       awaitInFirstTerminal(expected);
@@ -205,7 +200,7 @@ final class WalkThroughTest {
         output.append(run(loop.group(2).replace("$tenant", tenant)).output());
       }
       assertEquals(expected, stable(output.toString()));
-    } else if (REPEATED.matcher(line).matches() || followsSkip) {
+    } else if (REPEATED.matcher(line).matches()) {
       UnaryOperator<String> form =
           line.startsWith("skywalker versions") ? this::sorted : this::stable;
       Await.slowly(PATIENCE_SECONDS, line)

@@ -33,8 +33,8 @@ final class DeferredCommits {
 
   private Age age = Age.NONE;
 
-  /** Whether the changes include a wake-up after {@link #executedUpTo}. */
-  private boolean isWoken;
+  /** Whether the changes include a part of the instance after {@link #executedUpTo}. */
+  private boolean isInInstance;
 
   DeferredCommits(RocksDatabase database) {
     this.database = database;
@@ -49,7 +49,7 @@ final class DeferredCommits {
 
   /** Ends an instance. On a full disk, deletions must reach RocksDB at once to free space. */
   void onExecuted(long instance, boolean isDiskFull) {
-    isWoken = false;
+    isInInstance = false;
     if (isDiskFull || database.isIncomplete() || database.hasSlowPages() || !tryReserve()) {
       commit(instance);
       return;
@@ -64,19 +64,22 @@ final class DeferredCommits {
     }
   }
 
-  /** Begins an instance with a wake-up. Its changes must not be stored with an earlier instance. */
-  void onWakeUp() {
-    isWoken = true;
+  /**
+   * Notes a wake-up, or the commands before one that has thrown. Their changes must not be stored
+   * with an earlier instance.
+   */
+  void onHalfInstance() {
+    isInInstance = true;
   }
 
   /** Returns whether a commit now would contain only whole instances. */
   boolean isBetweenInstances() {
-    return !isWoken;
+    return !isInInstance;
   }
 
   /** Ends a query. */
   void onAnswered() {
-    if (!isWoken && database.hasSlowPages() && !database.isWriting()) {
+    if (!isInInstance && database.hasSlowPages() && !database.isWriting()) {
       startCommit();
     }
   }
@@ -84,14 +87,14 @@ final class DeferredCommits {
   /** Drops the changes of the replaced database, and stores the instance in the new one. */
   void onRestored(RocksDatabase restored, long instance) {
     database = restored;
-    isWoken = false;
+    isInInstance = false;
     commit(instance);
   }
 
   /** Drops the changes of a database that an empty one has replaced. */
   void onCleared(RocksDatabase empty) {
     database = empty;
-    isWoken = false;
+    isInInstance = false;
     executedUpTo = 0;
     budget.release(endBatch());
   }
@@ -116,7 +119,7 @@ final class DeferredCommits {
 
   /** Commits all instances in the background. A later capture or snapshot includes them. */
   void startCommit() {
-    if (isWoken) { // The caller has not ended the instance, so the changes belong to none.
+    if (isInInstance) { // The caller has not ended the instance, so the changes belong to none.
       database.writeIncomplete();
       budget.release(endBatch());
     } else if (age != Age.NONE) {
@@ -162,7 +165,7 @@ final class DeferredCommits {
   }
 
   private void commitIfPossible() {
-    if (!isWoken && !database.isWriting()) {
+    if (!isInInstance && !database.isWriting()) {
       startCommit();
     }
   }
@@ -192,7 +195,7 @@ final class DeferredCommits {
    */
   void finish() {
     try {
-      if (age != Age.NONE && !isWoken && database.isUsable() && isOpen()) {
+      if (age != Age.NONE && !isInInstance && database.isUsable() && isOpen()) {
         commit(executedUpTo);
       }
     } catch (UncheckedIOException failure) {

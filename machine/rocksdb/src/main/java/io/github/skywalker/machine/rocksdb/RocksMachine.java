@@ -84,6 +84,12 @@ public abstract class RocksMachine<C, Q, R>
 
   private volatile boolean isClosing;
 
+  /** Whether the last command has thrown in {@link #apply}, so that its changes are dropped. */
+  private boolean hasDroppedChanges;
+
+  /** A command of the instance that such an exception has interrupted; null if there is none. */
+  private @Nullable Execution interrupted;
+
   /**
    * Creates a machine with the state that a database has.
    *
@@ -135,7 +141,7 @@ public abstract class RocksMachine<C, Q, R>
    *
    * @param execution the instance, time and version of the command
    * @throws RefusedException to refuse the command, and to drop its changes
-   * @throws Exception any other exception halts the group, as in {@link StateMachine#execute}
+   * @throws Exception any other exception is a fault, as in {@link StateMachine#execute}
    */
   protected abstract R apply(C command, KeyValueStore state, Execution execution) throws Exception;
 
@@ -237,7 +243,13 @@ public abstract class RocksMachine<C, Q, R>
     protected R apply(C command, Execution execution) throws Exception {
       Transaction state = new Transaction(database);
       try {
-        R result = RocksMachine.this.apply(command, state, execution);
+        R result;
+        try {
+          result = RocksMachine.this.apply(command, state, execution);
+        } catch (RuntimeException failure) {
+          hasDroppedChanges = !(failure instanceof RefusedException);
+          throw failure;
+        }
         if (execution.isDiskFull() && !isSharedWithEarlierMachine(execution)) {
           database.freeDeletedSpace();
           if (!handlesFullDisk()) {
@@ -309,11 +321,17 @@ public abstract class RocksMachine<C, Q, R>
   @SuppressWarnings("NullAway") // does not see the annotation of the outputs in another module
   public final void executeEach(List<Execution> executions, Consumer<@Nullable Object> outputs)
       throws Exception {
-    if (executions.isEmpty()) {
+    Execution first = executions.isEmpty() ? interrupted : executions.get(0);
+    if (first == null) {
       return;
     }
     database.requireUsable();
-    long instance = executions.get(0).instance();
+    long instance = first.instance();
+    checkState(
+        interrupted == null || interrupted.instance() == instance,
+        "%s is in the middle of an earlier instance than %s",
+        database,
+        instance);
     checkState(
         instance > executedUpTo(),
         "%s is at instance %s, and cannot execute instance %s",
@@ -322,20 +340,33 @@ public abstract class RocksMachine<C, Q, R>
         instance);
     commits.lock.lock();
     try {
+      interrupted = null;
+      hasDroppedChanges = false;
       for (Execution execution : executions) {
         limitPendingChanges(database);
         outputs.accept(executeOne(execution));
       }
-      replacement.ifPresent(steps -> steps.recordVersion(database, executions.get(0).version()));
+      replacement.ifPresent(steps -> steps.recordVersion(database, first.version()));
       database.requireUsable(); // A command may have caught a failure of the disk.
-      commits.onExecuted(instance, executions.get(0).isDiskFull());
+      commits.onExecuted(instance, first.isDiskFull());
       onChanged();
     } catch (Exception | Error failure) {
-      database.abandon(failure);
+      if (hasDroppedChanges && database.isUsable()) {
+        interrupted = first;
+        commits.onHalfInstance();
+      } else {
+        database.abandon(failure);
+      }
       throw failure;
     } finally {
       commits.lock.unlock();
     }
+  }
+
+  /** Returns true after a {@link RuntimeException} of {@link #apply}. */
+  @Override
+  public final boolean hasUndoneFailure() {
+    return interrupted != null;
   }
 
   private @Nullable Object executeOne(Execution execution) throws Exception {
@@ -484,7 +515,7 @@ public abstract class RocksMachine<C, Q, R>
     try {
       database.requireUsable();
       limitPendingChanges(database);
-      commits.onWakeUp();
+      commits.onHalfInstance();
       wakeUp(time, state, effects);
       state.apply();
       database.requireUsable(); // The subclass may have caught a failure of the disk.
@@ -588,6 +619,7 @@ public abstract class RocksMachine<C, Q, R>
 
   private void use(RocksDatabase next) {
     database = next;
+    interrupted = null;
     if (isClosing) {
       next.beginStop();
     }

@@ -52,8 +52,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The functions must be deterministic, as described for {@link StateMachine}. A command or timer
  * that throws {@link RefusedException} changes nothing, and emits and sends nothing. Any other
- * exception fails a query, and otherwise halts the group, as in {@link StateMachine#execute}. While
- * {@link Execution#isDiskFull}, a command that makes the state larger is refused.
+ * exception fails a query. A command is then undone, and {@linkplain StateMachine#execute skipped
+ * if it throws everywhere}. An exception of a timer, message or reply halts the group. While {@link
+ * Execution#isDiskFull}, a command that makes the state larger is refused.
  *
  * <p>This class keeps the state in memory, and provides checkpoints and digests. A {@link
  * RocksTableMachine} keeps the state of the same subclass on disk. A subclass may override {@link
@@ -67,6 +68,9 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
 
   final Calls calls;
   final StoredRows storedRows;
+
+  /** Set by a command that has thrown, until the node has asked. */
+  private boolean hasUndoneFailure;
 
   /** Creates an empty machine for the commands and queries of a service. */
   protected TableMachine(Service service) {
@@ -268,7 +272,19 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
 
   @Override
   protected final Result apply(Command<?> command, Execution execution) {
-    return memory.atomically(store -> calls.execute(command, execution, store));
+    try {
+      return memory.atomically(store -> calls.execute(command, execution, store));
+    } catch (RuntimeException failure) {
+      hasUndoneFailure = !(failure instanceof RefusedException);
+      throw failure;
+    }
+  }
+
+  @Override
+  public final boolean hasUndoneFailure() {
+    boolean result = hasUndoneFailure;
+    hasUndoneFailure = false;
+    return result;
   }
 
   @Override

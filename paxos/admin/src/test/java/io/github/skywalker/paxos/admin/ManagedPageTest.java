@@ -135,7 +135,9 @@ final class ManagedPageTest {
   void thePageShowsAFailedCommandWithALongException() throws Exception {
     cluster.managedOptions =
         managed ->
-            managed.groupType(FragileMachine.TYPE, group -> group.machine(FragileMachine.atBad()));
+            managed.groupType(
+                FragileMachine.TYPE,
+                group -> group.machine(FragileMachine.atBad()).skipFailedCommands(false));
     Node node = cluster.startFirst(3).node(0);
     Await.seconds(30).until(() -> node.formats().isFinalized());
     int group = cluster.catalog(0).createGroup("g", FragileMachine.TYPE, 3).join();
@@ -286,7 +288,9 @@ final class ManagedPageTest {
           throw new IllegalStateException("a bug");
         };
     cluster.managedOptions =
-        managed -> managed.groupType("throwing", group -> group.machine(throwing));
+        managed ->
+            managed.groupType(
+                "throwing", group -> group.machine(throwing).skipFailedCommands(false));
     Node node = cluster.startFirst(3).node(0);
     int group = node.group("jobs").create("throwing", 3).get(30, TimeUnit.SECONDS);
     open(node);

@@ -58,6 +58,11 @@ public record FactReader(
     return node == self || (peers.isConnected(node) && grants.hears(node, clock.nanos()));
   }
 
+  @Override
+  public boolean hasRunSince(int node, int boot, long nanos) {
+    return node == self || peers.wasHeardBefore(node, boot, nanos);
+  }
+
   /** Returns whether this node still grants a lease to the process that owns a ballot. */
   boolean backs(Ballot ballot) {
     return grants.hears(ballot.node(), ballot.boot(), clock.nanos());

@@ -228,7 +228,7 @@ public final class HealthCheck {
     if (isManaged && group.view().awaitsState() && !isBehind(group, facts)) {
       return Grace.IMPORT;
     } else if (hasBeenFit
-        && life.isWaiting()
+        && (life.isWaiting() || (life.isRebuilding() && life.failedAt() != 0))
         && reader.clock().nanos() - life.failedAt() < REPORT_NANOS) {
       return Grace.FAILED_COMMAND;
     }

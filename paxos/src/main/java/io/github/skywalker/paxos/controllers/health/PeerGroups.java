@@ -30,6 +30,10 @@ public final class PeerGroups {
   /** One process of a peer. */
   private static final class Peer {
     final int boot;
+
+    /** The time of the first heartbeat of this process. */
+    final long firstHeardNanos;
+
     final Map<Integer, HostedReplica> groups = new ConcurrentHashMap<>();
 
     /** When the newest heartbeat with groups was sent; null before the first one. */
@@ -64,7 +68,8 @@ public final class PeerGroups {
     /** The groups in which the peer verifies or loads a received checkpoint. */
     volatile List<Integer> loading = List.of();
 
-    Peer(int boot) {
+    Peer(int boot, long firstHeardNanos) {
+      this.firstHeardNanos = firstHeardNanos;
       this.boot = boot;
     }
 
@@ -75,7 +80,7 @@ public final class PeerGroups {
   }
 
   /** A node that has sent no heartbeat. */
-  private static final Peer UNKNOWN = new Peer(0);
+  private static final Peer UNKNOWN = new Peer(0, 0);
 
   private final Map<Integer, Peer> peers = new ConcurrentSkipListMap<>();
   private final Set<Integer> connected = ConcurrentHashMap.newKeySet();
@@ -131,7 +136,7 @@ public final class PeerGroups {
   }
 
   private void dropReports(int node, Peer peer) {
-    Peer empty = new Peer(peer.boot);
+    Peer empty = new Peer(peer.boot, peer.firstHeardNanos);
     empty.hasClosed = peer.hasClosed;
     peers.put(node, empty);
     peer.groups.keySet().forEach(this::left);
@@ -153,7 +158,7 @@ public final class PeerGroups {
     Peer peer = peers.get(node);
     if (peer == null || peer.boot < boot) {
       Set<Integer> former = groupsOf(node);
-      peer = new Peer(boot);
+      peer = new Peer(boot, now);
       peers.put(node, peer);
       former.forEach(this::left);
     }
@@ -330,6 +335,12 @@ public final class PeerGroups {
    */
   public int bootOf(int node) {
     return known(node).boot;
+  }
+
+  /** Returns whether the last known process of a peer has a boot count, and ran before a time. */
+  boolean wasHeardBefore(int node, int boot, long nanos) {
+    Peer peer = known(node);
+    return peer.boot == boot && peer.firstHeardNanos - nanos < 0;
   }
 
   /** Returns whether a peer has begun to close. */

@@ -67,7 +67,8 @@ public final class StatisticsCodec {
             .setRefused(connections.refused())
             .setFeeds(write(statistics.feeds()))
             .setRebuilding(statistics.repairs().rebuilding())
-            .setDisputed(statistics.repairs().disputed());
+            .setDisputed(statistics.repairs().disputed())
+            .setSkippedCommands(statistics.repairs().skippedCommands());
     statistics.repairs().begun().forEach((cause, count) -> out.putRepairs(cause.name(), count));
     statistics
         .proposals()
@@ -165,7 +166,7 @@ public final class StatisticsCodec {
             in.getRefused()),
         Optional.empty(),
         read(in.getFeeds()),
-        new Repairs(repairs, in.getRebuilding(), in.getDisputed()),
+        new Repairs(repairs, in.getRebuilding(), in.getDisputed(), in.getSkippedCommands()),
         readJobs(in));
   }
 

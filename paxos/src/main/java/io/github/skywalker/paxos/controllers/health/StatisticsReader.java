@@ -55,7 +55,7 @@ public record StatisticsReader(
             traffic.refused() + events.refusals.sum() + resources.loops().droppedMessages()),
         certificate.expiry(),
         sums.feeds(),
-        new Repairs(events.repairs, sums.rebuilding(), sums.inDispute()),
+        new Repairs(events.repairs, sums.rebuilding(), sums.inDispute(), events.skipped.count()),
         resources.loops().work().statistics());
   }
 

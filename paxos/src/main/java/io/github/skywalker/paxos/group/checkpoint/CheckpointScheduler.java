@@ -20,6 +20,8 @@ import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.Rare;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.SmallLists;
 import java.io.IOException;
@@ -255,7 +257,7 @@ public final class CheckpointScheduler {
     if (waits.contains(Wait.DECISIONS)) {
       waits = with(waits, Wait.DECISIONS, needsDecisions());
     }
-    if (phase == Phase.RUNNING && !closed) {
+    if ((phase == Phase.RUNNING || life.get().expectsSkip()) && !closed) {
       return;
     }
     String reason = whyNot();
@@ -620,6 +622,19 @@ public final class CheckpointScheduler {
 
   private void take(Point point) {
     GroupImage image = point.image;
+    long at = replica.chosenUpTo();
+    Invariant.check(phase != Phase.RUNNING, "Two checkpoints are taken at once");
+    Invariant.check(
+        !isUnusable(at) && !maySkip(at) && !replica.hasVoteForSkip(),
+        "K5: the checkpoint of instance %d may contain a skipped command, or machines at %d",
+        at,
+        applier.heldUpTo());
+    Invariant.check(
+        image.instance() == at
+            || (NoMachine.isIn(options) && image.instance() <= hint.storedUpTo()),
+        "W3: the checkpoint of instance %d is taken at instance %d",
+        image.instance(),
+        at);
     Attempt attempt = new Attempt(point);
     asked = List.of();
     phase = Phase.RUNNING;
@@ -674,6 +689,11 @@ public final class CheckpointScheduler {
     /** A load could destroy a captured state, or leave two states in the heap. Rule C28. */
     @Override
     public boolean waitsForOthers() {
+      if (applier.skips().span(image.instance())) { // The capture has waited for it. Rule K5.
+        Rare.reached("K5: a skip overtakes the capture of a checkpoint");
+        loop.execute(this::repeat);
+        return true;
+      }
       planned = checks.plan(this::isWanted);
       CompletableFuture<Void> free = applier.captures().allClosed();
       boolean waits = planned.reloads() && !free.isDone();
@@ -692,6 +712,7 @@ public final class CheckpointScheduler {
     /** Thread: apply loop. */
     @Override
     public void captured(Capture capture) {
+      Invariant.check(phase == Phase.RUNNING, "A state is captured without a checkpoint");
       CheckpointChecks.Pending pending = Objects.requireNonNull(planned);
       CheckpointWriter writer =
           new CheckpointWriter(
@@ -874,6 +895,7 @@ public final class CheckpointScheduler {
 
   /** Ends an attempt, and keeps some reasons for the next one. */
   private void over(Set<Reason> left) {
+    Invariant.check(phase == Phase.RUNNING, "A checkpoint ends twice");
     phase = Phase.IDLE;
     reasons = left;
     TrialClaim held = claim;

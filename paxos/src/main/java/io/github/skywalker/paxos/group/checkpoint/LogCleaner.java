@@ -84,7 +84,7 @@ public final class LogCleaner {
   }
 
   /** Returns the last instance that the log held when the group was opened. */
-  long lastAtStart() {
+  public long lastAtStart() {
     return lastAtStart;
   }
 

@@ -6,6 +6,7 @@ import io.github.skywalker.api.FailedCommand.Replica;
 import io.github.skywalker.api.FailedCommand.State;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.MachineFailure;
@@ -22,6 +23,7 @@ import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.proto.MachinesTold;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.Invariant;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -167,26 +169,56 @@ public final class FailedCommands {
 
   /** See {@link io.github.skywalker.api.ClusterControl#skipCommand}. */
   public CompletableFuture<ControlResult> skip(long instance, int command, Set<Integer> down) {
-    Skipping skipping = new Skipping(instance, command, Set.copyOf(down));
+    Skipping skipping = new Skipping(instance, command, Set.copyOf(down), null);
     context.loop().execute(skipping::attempt);
     return skipping.result;
   }
 
-  /** One call of {@link #skip}. */
-  private final class Skipping {
+  /**
+   * Makes one attempt of an automatic skip. Rule K8. Thread: group loop.
+   *
+   * @param proves decides from the answers of the survey whether the skip is proposed
+   */
+  Skipping skipIf(long instance, int command, Predicate<Map<Integer, MachinesTold>> proves) {
+    Skipping skipping = new Skipping(instance, command, Set.of(), proves);
+    skipping.attempt();
+    return skipping;
+  }
+
+  /** One call of {@link #skip} or {@link #skipIf}. */
+  final class Skipping {
     final CompletableFuture<ControlResult> result = new CompletableFuture<>();
     private final long instance;
     private final int command;
     private final Set<Integer> down;
+
+    /** Null if an operator has called. */
+    private final @Nullable Predicate<Map<Integer, MachinesTold>> proves;
+
     private int attempts;
 
-    Skipping(long instance, int command, Set<Integer> down) {
+    /** The instance of the proposed entry; 0 before the proposal. */
+    private long proposedFor;
+
+    private volatile boolean hasEnded;
+
+    private Skipping(
+        long instance,
+        int command,
+        Set<Integer> down,
+        @Nullable Predicate<Map<Integer, MachinesTold>> proves) {
+      this.proves = proves;
       this.instance = instance;
       this.command = command;
       this.down = down;
     }
 
-    void attempt() {
+    /** Whether this call can still lead to the skip. Its result may wait behind the machines. */
+    boolean mayCount() {
+      return !hasEnded && (proposedFor == 0 || parts.view().chosenUpTo() < proposedFor);
+    }
+
+    private void attempt() {
       MachineFailure failure = life.view().failure();
       if (endIfSkipped()) {
         return;
@@ -231,7 +263,12 @@ public final class FailedCommands {
       if (endIfSkipped()) {
         return;
       }
-      ControlResult refusal = refusal(describe(failure, answers).replicas());
+      ControlResult refusal =
+          proves == null
+              ? refusal(describe(failure, answers).replicas())
+              : proves.test(answers)
+                  ? null
+                  : ControlResult.of(Status.CONFLICT, "the command has not thrown everywhere");
       GroupView view = parts.view();
       if (refusal != null) {
         end(refusal.status(), refusal.detail());
@@ -250,12 +287,34 @@ public final class FailedCommands {
         // The entry could no longer count, and would take the instance that another call needs.
         repeat("other values are chosen in the group");
       } else {
-        parts
-            .proposals()
-            .skip(
-                new Skip(instance, command, next),
-                answer -> context.loop().execute(() -> proposed(answer)));
+        propose(new Skip(instance, command, next), answers);
       }
+    }
+
+    private void propose(Skip skip, Map<Integer, MachinesTold> answers) {
+      Invariant.check(
+          skip.decidedAt() == parts.view().chosenUpTo() + 1 && skip.decidedAt() > instance,
+          "K3: the skip of a command in instance %d is proposed for instance %d",
+          instance,
+          skip.decidedAt());
+      Invariant.check(
+          !ReplicaSurvey.read(answers).hasExecuted(instance),
+          "K3: a command is skipped that a replica has executed");
+      proposedFor = skip.decidedAt();
+      ProposeCallback then = answer -> context.loop().execute(() -> proposed(answer));
+      if (proves == null) {
+        parts.proposals().skip(skip, then);
+        return;
+      }
+      Invariant.check(
+          life.view().allowsSkip()
+              && parts.roles().fullExcept(context.node()).stream()
+                  .map(answers::get)
+                  .allMatch(each ->
+                      each != null && each.hasFirstFailureOf() && each.getFailedAt() == instance),
+          "K8: a command is skipped that has not thrown at its first execution on each full"
+              + " member");
+      parts.proposals().skipAutomatically(skip, then);
     }
 
     /**
@@ -328,7 +387,7 @@ public final class FailedCommands {
     }
 
     private void repeat(String reason) {
-      if (++attempts < ATTEMPTS) {
+      if (proves == null && ++attempts < ATTEMPTS) {
         attempt();
       } else {
         endUndecided(Status.TIMEOUT, reason);
@@ -348,7 +407,9 @@ public final class FailedCommands {
               String.format(
                   "command %s of instance %s is skipped, by instance %s",
                   command, instance, skip.decidedAt());
-          log.warn("Group {}: {}.", context.groupLabel(), done);
+          if (proves == null) {
+            log.warn("Group {}: {}.", context.groupLabel(), done);
+          }
           end(Status.OK, done);
           return true;
         }
@@ -357,6 +418,7 @@ public final class FailedCommands {
     }
 
     private void end(Status status, String detail) {
+      hasEnded = true;
       context.callbacks().execute(() -> result.complete(ControlResult.of(status, detail)));
     }
   }

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.group.life;
 
 import io.github.skywalker.api.ProposeCallback;
+import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.paxos.group.loop.GroupLoop;
 import io.github.skywalker.paxos.group.loop.OutcomeHandler;
 import io.github.skywalker.paxos.group.loop.ReplicaParts;
@@ -14,9 +15,11 @@ import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.protocol.life.StateFault;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.proto.MachinesTold;
+import io.github.skywalker.util.ExceptionText;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,6 +88,31 @@ public final class LifeEffects implements LifeEffect.Handler {
   @Override
   public void useSkips(LifeEffect.UseSkips effect) {
     parts.applier().skip(effect.skips());
+  }
+
+  @Override
+  public void skipAutomatically(LifeEffect.SkipAutomatically effect) {
+    MachineFailure failure = effect.failure();
+    OptionalLong proposed = Objects.requireNonNull(failure.first()).proposedNanos();
+    if (proposed.isPresent() && failure.commands().getFirst().origin() == context.node()) {
+      FailedCommands calls = new FailedCommands(parts, steps().kept());
+      new AutomaticSkip(parts, calls, failure, proposed.getAsLong()).run();
+    }
+  }
+
+  @Override
+  public void skipped(LifeEffect.Skipped effect) {
+    MachineFailure failure = effect.failure();
+    log.warn(
+        "Group {} skips command {} of instance {}, which has thrown: {}",
+        context.groupLabel(),
+        failure.numbers().getFirst(),
+        failure.instance(),
+        ExceptionText.quote(failure.problem()));
+    context.observer().commandSkipped(parts.id(), failure.instance(), failure.problem());
+    if (effect.resumes()) {
+      parts.applier().resume(() -> parts.services().resources().changes().publish(parts.id()));
+    }
   }
 
   /* Reports. */

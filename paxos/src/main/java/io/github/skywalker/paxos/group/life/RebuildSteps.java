@@ -93,6 +93,10 @@ public final class RebuildSteps {
     this.loader = checkpointing.loading();
   }
 
+  GroupCheckpoints kept() {
+    return kept;
+  }
+
   /* The disk. */
 
   void preserve(long ticket) {

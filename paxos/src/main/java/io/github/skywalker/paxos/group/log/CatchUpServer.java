@@ -259,15 +259,15 @@ public final class CatchUpServer {
       Piece piece,
       long chosenUpTo,
       @Nullable Membership founding) {
-    Skips skips = group.applier().skips();
     long first = stream.next();
+    Skips skips = group.applier().skips().concerning(first, first + piece.values.size());
     Learned message = new Learned(first, piece.values, chosenUpTo, first == 1 ? founding : null);
     // A replica that returns must hear of the decision first. Rule H14.
     Envelope.Builder envelope =
         MessageCodec.write(to.group, message).toBuilder()
             .setDecision(DisputeCodec.write(group.life().view().dispute().decision()));
     // The skips save the learner a failure at their commands. Rule K4.
-    if (skips.all().stream().anyMatch(skip -> skip.decidedAt() >= first)) {
+    if (!skips.isEmpty()) {
       envelope.getLearnedBuilder().setSkips(ByteString.copyFrom(skips.encode()));
     }
     network.send(to.node, Network.Lane.BULK, envelope.build());

@@ -25,8 +25,10 @@ import io.github.skywalker.paxos.group.survey.Comparisons;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.heartbeats.Shortages;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
+import io.github.skywalker.paxos.protocol.life.Setup;
 import io.github.skywalker.paxos.protocol.life.StateFault;
 import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.paxos.runtime.ReplicaMachines;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.Labels;
@@ -53,6 +55,9 @@ public final class MachineResults implements ApplyListener {
   public interface Host extends Comparisons.Host {
     /** See {@code RebuildSteps.fallBack}. */
     boolean fallBack(long instance, String why);
+
+    /** Returns the last instance in the log at the opening; the highest number without a disk. */
+    long lastAtStart();
   }
 
   private final GroupContext context;
@@ -189,6 +194,9 @@ public final class MachineResults implements ApplyListener {
   }
 
   private static ProposeResult result(FirstResult result) {
+    if (result instanceof FirstResult.Thrown(String detail)) {
+      return ProposeResult.of(Status.CONFLICT, detail);
+    }
     if (!(result instanceof FirstResult.Executed first)) {
       return refused((FirstResult.Refusal) result);
     }
@@ -288,6 +296,19 @@ public final class MachineResults implements ApplyListener {
     // Its callers get the reason next.
     life.stepAtOnce(
         new LifeEvent.MachineFailed(failure, DamagedStateException.isCauseOf(failure.thrown())));
+  }
+
+  @Override
+  public boolean maySkipAt(long instance) {
+    return options.skipFailedCommands()
+        && !options.followersPropose() // A follower that is down may have acknowledged it.
+        && life.origin() != Setup.Origin.LIBRARY
+        && instance > host.lastAtStart();
+  }
+
+  @Override
+  public boolean canRenewMachines() {
+    return life.origin() == Setup.Origin.TYPE || ReplicaMachines.canRenew(options);
   }
 
   private void noteFailure(long instance, @Nullable Throwable fault) {

@@ -145,7 +145,8 @@ public final class OutcomeHandler implements Outcome.Handler {
   private void learn(Skips decisions, long addedUpTo) {
     for (int i = 0; i < decisions.all().size(); i++) {
       Skip skip = decisions.all().get(i);
-      parts.life().step(new LifeEvent.SkipLearned(skip, addedUpTo, applier.heldUpTo()));
+      long cleaned = parts.services().resources().storage().log().cleanedUpTo(options.id());
+      parts.life().step(new LifeEvent.SkipLearned(skip, addedUpTo, applier.heldUpTo(), cleaned));
     }
   }
 

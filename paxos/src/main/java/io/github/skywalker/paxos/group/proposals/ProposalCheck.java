@@ -371,6 +371,11 @@ public final class ProposalCheck {
                 "maxPendingProposals or maxPendingBytes"));
   }
 
+  /** See {@link Quota#takeAnyway}. */
+  void takePlaceAnyway() {
+    pending.takeAnyway();
+  }
+
   /**
    * Like {@link #accept}, for an entry that concerns no machine of the user. Any member that votes
    * may propose it.

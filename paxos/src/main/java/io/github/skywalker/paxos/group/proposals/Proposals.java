@@ -380,6 +380,12 @@ public final class Proposals {
     }
   }
 
+  /** Like {@link #skip}, also if the proposals that wait for the skip have taken all places. */
+  public void skipAutomatically(Skip skip, ProposeCallback callback) {
+    check.takePlaceAnyway();
+    enqueueBuiltIn(Entry.SKIP, skip.encode(), ofLibrary(callback), clock.nanos());
+  }
+
   private ProposeCallback ofLibrary(ProposeCallback callback) {
     return ofLibrary(callback, 1);
   }

@@ -11,6 +11,11 @@ public interface PeerFacts {
   /** Returns whether a node is this one, or is connected and was heard from within the lease. */
   boolean isUp(int node);
 
+  /**
+   * Returns whether a node is this one, or its process with a boot count was heard before a time.
+   */
+  boolean hasRunSince(int node, int boot, long nanos);
+
   /** Returns the replica of a group on a node, which need not have one. */
   ReplicaFacts find(int node, int group);
 }

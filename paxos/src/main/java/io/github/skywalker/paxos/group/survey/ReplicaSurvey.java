@@ -59,6 +59,9 @@ public final class ReplicaSurvey {
   /** The longest wait for a node that sends heartbeats. */
   private static final long PATIENCE_NANOS = 2_000_000_000L;
 
+  /** The log has the older ones. */
+  private static final int MAX_TOLD_SKIPS = 64;
+
   private final GroupContext context;
   private final NodeServices services;
   private final NodeServices.Peers peers;
@@ -424,7 +427,7 @@ public final class ReplicaSurvey {
       long chosenUpTo = status.view().chosenUpTo();
       for (Skip skip : skips.all()) {
         if (!context.isWitness() && skip.decidedAt() > chosenUpTo) {
-          life.step(new LifeEvent.SkipLearned(skip, chosenUpTo, applier.heldUpTo()));
+          life.step(new LifeEvent.SkipLearned(skip, chosenUpTo, applier.heldUpTo(), 0));
         }
       }
     };
@@ -440,7 +443,7 @@ public final class ReplicaSurvey {
     LifeView present = before.isStopped() ? before : life.view();
     state
         .setChosenUpTo(chosenUpTo)
-        .setSkips(ByteString.copyFrom(applier.skips().encode()))
+        .setSkips(ByteString.copyFrom(applier.skips().newest(MAX_TOLD_SKIPS).encode()))
         .setDeletedUpTo(Math.max(status.coveredUpTo(), cleanedUpTo))
         .setMayDelete(present.mayDelete())
         .setDispute(DisputeCodec.write(present.dispute()))
@@ -455,6 +458,9 @@ public final class ReplicaSurvey {
 
     MachineFailure failure = present.failure();
     if (failure != null) {
+      if (present.allowsSkip()) {
+        state.setFirstFailureOf(services.resources().storage().boot());
+      }
       return state
           .setState(MachinesTold.State.FAILED)
           .setFailedAt(failure.instance())

@@ -187,6 +187,7 @@ record ProposalRequests(
               first.number(),
               switch (first.kind()) {
                 case EXECUTED -> detail;
+                case THROWN -> first.detail();
                 case EARLY -> "an earlier proposal is missing";
                 default -> "";
               },
@@ -202,7 +203,7 @@ record ProposalRequests(
       case OPENED -> GroupReply.Kind.OPENED;
       case EXECUTED -> GroupReply.Kind.DONE;
       case OUTPUT_LOST -> GroupReply.Kind.OUTPUT_LOST;
-      case CANCELLED, CONFLICT -> GroupReply.Kind.CANCELLED;
+      case CANCELLED, CONFLICT, THROWN -> GroupReply.Kind.CANCELLED;
       case UNKNOWN -> GroupReply.Kind.UNKNOWN;
       case FORGOTTEN -> GroupReply.Kind.FORGOTTEN;
       case EXPIRED -> GroupReply.Kind.EXPIRED;
@@ -232,7 +233,7 @@ record ProposalRequests(
       end++;
     }
     int count = Math.max(1, end - from);
-    if (first.output() == null) {
+    if (first.output() == null || first.kind() == SessionResult.Kind.THROWN) {
       return Collections.<@Nullable Object>nCopies(count, null);
     }
     List<@Nullable Object> outputs = new ArrayList<>(count);

@@ -37,12 +37,16 @@ final class CommandWait {
   private boolean isConfirmed;
   private boolean failsOnMajority;
 
+  /** Whether an automatic skip may end the wait soon, so that nobody is told of it. Rule K8. */
+  private boolean expectsSkip;
+
   CommandWait(MachineFailure failure, boolean provesDamage, Situation now, Setup setup) {
     this.labels = setup.labels();
     this.provesDamage = provesDamage;
     this.failure = failure;
     this.shortageAdvice = shortageAdvice(failure);
     this.since = now.nanos();
+    this.expectsSkip = failure.first() != null;
     this.reason = failure.describe(labels) + advice(failure, setup.hasDisk());
   }
 
@@ -115,6 +119,10 @@ final class CommandWait {
     return isConfirmed;
   }
 
+  boolean expectsSkip() {
+    return expectsSkip;
+  }
+
   boolean failsOnMajority() {
     return failsOnMajority;
   }
@@ -133,7 +141,12 @@ final class CommandWait {
     boolean mayStillExecute =
         now.nanos() - since < PATIENCE_NANOS
             && !survey.nodes(answer -> answer.machines() == Survey.Machines.RUNNING).isEmpty();
-    isConfirmed = executor == 0 && !mayStillExecute;
+    expectsSkip &=
+        executor == 0
+            && now.nanos() - since < PATIENCE_NANOS
+            && now.fullMembers().stream()
+                .allMatch(node -> node == self || survey.answers().containsKey(node));
+    isConfirmed = executor == 0 && !mayStillExecute && !expectsSkip;
     boolean isMajorityWithWitnesses =
         now.neededFullMembers() > 0
             && survey.failures(instance, self, now.fullMembers()) >= now.neededFullMembers();

@@ -8,6 +8,7 @@ import io.github.skywalker.machine.Skips;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
 import io.github.skywalker.paxos.protocol.life.Rebuild.Step;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.Rare;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -135,6 +136,9 @@ public final class Life {
     Invariant.check(
         rebuild == null || hasStarted == (rebuild.step() != Step.DEFERRED) || endReason != null,
         "A rebuild and the start of the replica disagree");
+    Invariant.check(
+        wait == null || !wait.expectsSkip() || rebuild == null,
+        "A replica replaces the machines that wait for a skip");
     Invariant.check(claim == null || polls.areRunning(), "A claim has no survey");
     Invariant.check(!isAt(Step.COMPLETE), "A complete rebuild goes on");
     Invariant.check(
@@ -157,6 +161,7 @@ public final class Life {
         failure,
         failedAt,
         state == State.WAITING && wait != null && wait.failsOnMajority(),
+        state == State.WAITING && wait != null && wait.expectsSkip(),
         needsMachines,
         state == State.ENDED
             || (wait != null && mayPassAfterRestart)
@@ -266,6 +271,15 @@ public final class Life {
 
     @Override
     public void machineFailed(MachineFailure thrown, boolean provesDamage) {
+      beginWait(thrown, provesDamage);
+      if (wait != null && wait.expectsSkip()) {
+        out.add(new LifeEffect.SkipAutomatically(thrown));
+      } else if (thrown.first() != null) {
+        out.add(new LifeEffect.StopMachines()); // They may wait in the middle of the value.
+      }
+    }
+
+    private void beginWait(MachineFailure thrown, boolean provesDamage) {
       if (isAt(Step.LOADING) && wait != null && thrown.instance() <= wait.failure().instance()) {
         failedAgain(thrown, provesDamage, thrown.instance() == wait.failure().instance());
         return;
@@ -288,12 +302,30 @@ public final class Life {
         return;
       }
       keepLog();
-      // The factory gives new machines for another attempt. Rule K2.
-      if (setup.origin() == Setup.Origin.TYPE) {
-        rebuild = Rebuild.ofOwnState(setup, out, thrown);
-        rebuild.pause(backoff.next());
+      if (!wait.expectsSkip()) {
+        planAttempts(thrown, backoff.next());
       }
       proceed();
+    }
+
+    /** The factory gives new machines for another attempt. Rule K2. */
+    private void planAttempts(MachineFailure thrown, long pauseNanos) {
+      if (setup.origin() == Setup.Origin.TYPE) {
+        rebuild = Rebuild.ofOwnState(setup, out, thrown);
+        rebuild.pause(pauseNanos);
+      }
+    }
+
+    /** Goes on like any other replica that waits. A later skip needs new machines. Rule K9. */
+    private void ceaseToExpectSkip(MachineFailure thrown) {
+      Rare.reached("K9: no skip follows the first failure of a command");
+      out.add(new LifeEffect.StopMachines());
+      keepLog();
+      boolean isPlanned = dispute.skipPlannedAt() > thrown.instance();
+      planAttempts(thrown, isPlanned ? SKIP_PAUSE_NANOS : backoff.next());
+      if (rebuild != null) {
+        rebuild.advance(skips, now);
+      }
     }
 
     private void failedAgain(MachineFailure thrown, boolean provesDamage, boolean isSameInstance) {
@@ -378,16 +410,33 @@ public final class Life {
       if (skips.all().contains(skip)) {
         return;
       }
-      skips = skips.with(skip);
+      // No state before the deleted part of the log is executed again.
+      skips = skips.concerning(event.cleanedUpTo() + 1, Long.MAX_VALUE).with(skip);
+      MachineFailure own = wait != null && wait.failure().isEndedBy(skip) ? wait.failure() : null;
+      MachineFailure.First first = own == null ? null : own.first();
+      boolean resumes = first != null && first.isUndone() && wait != null && wait.expectsSkip();
       // A machine with its own state is ahead of a log that has failed or stalled before a crash.
-      boolean isPassed = skip.instance() <= event.addedUpTo() || skip.spans(event.storedUpTo());
+      boolean isPassed =
+          !resumes && (skip.instance() <= event.addedUpTo() || skip.spans(event.storedUpTo()));
       if (isPassed) { // The machines stop first, because they may not have reached the command yet.
         String detail =
             "command " + skip.command() + " of instance " + skip.instance() + " is skipped";
-        repair(StateFault.ofMachines(RepairCause.SKIPPED_COMMAND, detail)).spoilFiles();
+        Rebuild begun = repair(StateFault.ofMachines(RepairCause.SKIPPED_COMMAND, detail));
+        begun.spoilFiles();
+        if (first != null && first.canRenew() && setup.origin() == Setup.Origin.PROGRAM) {
+          begun.renew();
+        }
         failure = null;
       }
       out.add(new LifeEffect.UseSkips(skips));
+      if (own != null && first != null) {
+        out.add(new LifeEffect.Skipped(own, resumes));
+      }
+      if (resumes) {
+        Rare.reached("K9: the machines continue after a skip");
+        wait = null;
+        failure = null;
+      }
       setDispute(dispute.without(skips));
       if (!isPassed || !hasStarted) {
         out.add(
@@ -395,7 +444,7 @@ public final class Life {
                 ? new LifeEffect.Store(Output.NO_TICKET, false, "", false, skips)
                 : rebuild.store(Output.NO_TICKET, skips));
       }
-      if (isPassed) {
+      if (isPassed || resumes) {
         proceed();
       }
     }
@@ -780,7 +829,11 @@ public final class Life {
         return;
       }
       if (wait != null) {
+        boolean hasExpected = wait.expectsSkip();
         wait.surveyed(survey, setup.node(), now);
+        if (hasExpected && !wait.expectsSkip()) {
+          ceaseToExpectSkip(wait.failure());
+        }
         if (!keepsWaiting(wait, survey)) {
           return;
         }

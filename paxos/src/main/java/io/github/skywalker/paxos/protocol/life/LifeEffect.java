@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.protocol.life;
 
 import io.github.skywalker.api.RepairCause;
+import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.machine.Skips;
 
 /**
@@ -173,6 +174,26 @@ public sealed interface LifeEffect {
     }
   }
 
+  /** Begins the automatic skip of a command, if this node is its origin. Rule K8. */
+  record SkipAutomatically(MachineFailure failure) implements LifeEffect {
+    @Override
+    public void to(Handler handler) {
+      handler.skipAutomatically(this);
+    }
+  }
+
+  /**
+   * Reports the skip of a command that has thrown at its first execution here.
+   *
+   * @param resumes whether the present machines continue. Rule K9.
+   */
+  record Skipped(MachineFailure failure, boolean resumes) implements LifeEffect {
+    @Override
+    public void to(Handler handler) {
+      handler.skipped(this);
+    }
+  }
+
   /** A replica has failed at a command. The log must show that it is chosen, for the next start. */
   record KeepLog() implements LifeEffect {
     @Override
@@ -234,6 +255,10 @@ public sealed interface LifeEffect {
     void unmark(Unmark effect);
 
     void keepLog();
+
+    void skipAutomatically(SkipAutomatically effect);
+
+    void skipped(Skipped effect);
 
     void startMachines(StartMachines effect);
   }

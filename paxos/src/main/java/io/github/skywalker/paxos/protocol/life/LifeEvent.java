@@ -94,8 +94,10 @@ public sealed interface LifeEvent {
    *
    * @param addedUpTo the last instance that was passed to the machines
    * @param storedUpTo the last instance that the machines had stored before the start
+   * @param cleanedUpTo an instance up to which the log is deleted
    */
-  record SkipLearned(Skip skip, long addedUpTo, long storedUpTo) implements LifeEvent {
+  record SkipLearned(Skip skip, long addedUpTo, long storedUpTo, long cleanedUpTo)
+      implements LifeEvent {
     @Override
     public void to(Handler handler) {
       handler.skipLearned(this);

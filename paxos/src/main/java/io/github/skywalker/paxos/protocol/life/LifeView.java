@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param failure the call of a machine that has failed, until the replica has another state
  * @param failedAt the time of that failure
  * @param failsOnMajority whether a majority of the members waits at the same or an earlier instance
+ * @param expectsSkip whether the wait has just begun, and an automatic skip may end it. Rule K8.
  * @param needsMachines whether a rebuild waits for new machines
  * @param needsRestart whether only a restart of the node lets the replica serve again
  * @param wantedInstance the least instance of a checkpoint that the replica would take in place of
@@ -32,6 +33,7 @@ public record LifeView(
     @Nullable MachineFailure failure,
     long failedAt,
     boolean failsOnMajority,
+    boolean expectsSkip,
     boolean needsMachines,
     boolean needsRestart,
     long wantedInstance,
@@ -93,6 +95,14 @@ public record LifeView(
     return !isWaiting()
         && (inherits || dispute.acceptsStateOf(node))
         && (!dispute.isOverruled() || wantedInstance > 0);
+  }
+
+  /**
+   * Whether the failure allows an automatic skip, after which this replica would serve. Rule K8.
+   */
+  public boolean allowsSkip() {
+    MachineFailure.First first = failure == null ? null : failure.first();
+    return isWaiting() && !isInDispute() && first != null && (expectsSkip || first.canRenew());
   }
 
   public boolean isWaiting() {

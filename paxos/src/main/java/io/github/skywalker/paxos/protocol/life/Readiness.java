@@ -77,7 +77,7 @@ public final class Readiness {
     boolean hearsMajority = group.members().isEmpty() || group.most(ReplicaFacts::isUp);
     return switch (grace) {
       case NONE -> false;
-      case FAILED_COMMAND -> fault == Fault.HALTED;
+      case FAILED_COMMAND -> fault == Fault.HALTED || fault == Fault.REBUILDS;
       case NEW_GROUP ->
           hearsMajority && fault.kind != ProblemKind.HALTED && fault != Fault.DISAGREES;
       case IMPORT -> hearsMajority;

@@ -190,6 +190,11 @@ final class Rebuild {
     machines = machines == Machines.NEW && step != Step.LOADING ? Machines.NEW : Machines.SPOILED;
   }
 
+  /** Notes that the suppliers of a static group replace its machines when they start. Rule H19. */
+  void renew() {
+    machines = Machines.IDLE;
+  }
+
   /** Notes that the files of the machines may contain a skipped command. Rule K4. */
   void spoilFiles() {
     spoil();

@@ -477,7 +477,7 @@ final class LifeTest {
     expect(new LifeEvent.Tick(stepTicket), State.WAITING, "AskReplicas");
     LifeEvent late = new LifeEvent.MachinesCreated(true);
     rebuilds(
-        new LifeEvent.SkipLearned(new Skip(CHOSEN, 1, CHOSEN + 1), CHOSEN, 0),
+        new LifeEvent.SkipLearned(new Skip(CHOSEN, 1, CHOSEN + 1), CHOSEN, 0, 0),
         "StopMachines Report UseSkips Store");
     rebuilds(late, "");
     rebuilds(done(), "AskReplicas");

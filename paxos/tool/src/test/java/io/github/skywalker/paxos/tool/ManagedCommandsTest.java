@@ -127,7 +127,10 @@ class ManagedCommandsTest {
   @Test
   void aFailedCommandIsShownSavedAndSkippedThroughANodeWithoutItsGroup() throws Exception {
     cluster.managedOptions =
-        managed -> managed.groupType("fragile", group -> group.machine(FragileMachine.atBad()));
+        managed ->
+            managed.groupType(
+                "fragile",
+                group -> group.machine(FragileMachine.atBad()).skipFailedCommands(false));
     start(3);
     cluster.catalog(0).drain(cluster.id(0)).join();
     int group = cluster.catalog(0).createGroup("g", "fragile", 2).join();

@@ -125,6 +125,7 @@ final class RunOptions {
       group.keptCheckpoints(swarm.keptCheckpoints);
     }
     return group
+        .skipFailedCommands(false) // The runs that check automatic skips switch them on.
         .windowInstances(swarm.window)
         .maxValueBytes(swarm.maxValueBytes)
         .maxProposalBytes(swarm.maxProposalBytes())

@@ -41,6 +41,9 @@ public enum Feature {
   VERSIONS("versions raised"),
   /** Commands throw, and an operator skips them. */
   SKIPS("commands skipped"),
+
+  /** Commands throw, and the groups skip them by themselves if they can. */
+  AUTOMATIC_SKIPS("commands skipped automatically"),
   /** Digests differ, and an operator names a state. */
   DISPUTES("decision: OK"),
   /** One node is a witness. */

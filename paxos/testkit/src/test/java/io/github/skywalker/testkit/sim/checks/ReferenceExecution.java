@@ -10,6 +10,7 @@ import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.VersionRaise;
 import io.github.skywalker.testkit.sim.world.Fabric;
+import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Judge;
 import io.github.skywalker.testkit.sim.world.Payload;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Derives from the chosen values of one group which commands its machines must execute, and in
  * which versions. It does not use the production code that executes values. A state is the set of
- * the positions of the executed commands. Rules K3, U1 to U3, U5.
+ * the positions of the executed commands. Rules K3, K8, U1 to U3, U5.
  */
 @NullMarked
 public final class ReferenceExecution {
@@ -49,6 +51,12 @@ public final class ReferenceExecution {
 
     /** The nodes on which it was executed without an exception. */
     final Set<Integer> executors = new HashSet<>();
+
+    /** The nodes on which it has thrown. */
+    private final Set<Integer> throwers = new HashSet<>();
+
+    /** Whether it has thrown on each full member before any member had executed it. */
+    private boolean hasThrownEverywhere;
 
     /** The build whose bug it triggers; null if there is none. */
     public @Nullable Build triggers;
@@ -129,13 +137,16 @@ public final class ReferenceExecution {
 
   private long readUpTo;
   private boolean mayRise;
+  private final boolean skipsByItself;
 
   ReferenceExecution(
       GroupOracle group,
       Fabric fabric,
       Map<Integer, Integer> highestVersions,
       boolean risesByItself,
+      boolean skipsByItself,
       Type type) {
+    this.skipsByItself = skipsByItself;
     this.type = type;
     this.mayRise = risesByItself;
     this.group = group;
@@ -202,6 +213,15 @@ public final class ReferenceExecution {
     Set<Integer> objectors = new HashSet<>(command.executors);
     objectors.removeAll(down);
     skipCalls.add(new SkipCall(node, command, objectors));
+  }
+
+  /** Notes that a command has thrown on a node. */
+  void thrown(Command command, int node) {
+    command.throwers.add(node);
+    command.hasThrownEverywhere |=
+        log.members(log.versionAfter(command.instance)).stream()
+            .filter(member -> !group.hasWitness(member))
+            .allMatch(each -> command.throwers.contains(each) && !command.executors.contains(each));
   }
 
   /** Notes that the version may rise from now on, because the operator has asked. */
@@ -407,7 +427,11 @@ public final class ReferenceExecution {
             .filter(call -> call.command.instance == instance && call.command.number == number)
             .toList();
     Set<Integer> members = log.members(log.versionAfter(decidedAt));
-    if (calls.stream().allMatch(call -> call.objectors.stream().anyMatch(members::contains))) {
+    boolean isAutomatic =
+        calls.stream().allMatch(call -> call.objectors.stream().anyMatch(members::contains));
+    Command command =
+        isAutomatic ? skippableAt(instance, number).orElse(null) : calls.getFirst().command;
+    if (command == null) {
       fail(
           "no skip of an executed command",
           "instance %d skips command %d of instance %d, after the calls %s",
@@ -417,14 +441,22 @@ public final class ReferenceExecution {
           calls);
       return;
     }
-    Command command = calls.get(0).command;
     if (command.skippedAt == 0) {
       command.skippedAt = decidedAt;
       skipped.add(command);
-      figures.count("commands skipped");
+      figures.count((isAutomatic ? Feature.AUTOMATIC_SKIPS : Feature.SKIPS).figure());
       figures.add(
           "skipped commands that a replica had executed", command.executors.isEmpty() ? 0 : 1);
     }
+  }
+
+  /** Returns the command at a place if the group may skip it by itself. */
+  private Optional<Command> skippableAt(long instance, int number) {
+    return chosen.stream()
+        .filter(each -> each.instance == instance && each.number == number)
+        .filter(each -> each.hasThrownEverywhere && !acknowledged.get(each.position))
+        .filter(_ -> skipsByItself && log.value(instance).marks().isFormat9())
+        .findAny();
   }
 
   public void fail(String invariant, String format, @Nullable Object... arguments) {

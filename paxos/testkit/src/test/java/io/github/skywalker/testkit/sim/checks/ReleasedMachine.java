@@ -44,7 +44,7 @@ public class ReleasedMachine implements QueryMachine, Checkpoint {
         Supplier<ReferenceExecution> reference,
         Figures figures,
         Stored stored) {
-      super(process, version, reference, figures);
+      super(process, version, reference, figures, false);
       this.stored = stored;
       state.or(stored.state);
     }
@@ -89,15 +89,22 @@ public class ReleasedMachine implements QueryMachine, Checkpoint {
   private final Disk disk;
   private final Supplier<ReferenceExecution> reference;
   private final Figures figures;
+  private final boolean undoes;
   private @Nullable Command thrownAt;
 
   /**
    * Creates an empty machine.
    *
    * @param reference returns the reference of the group, once a replica of it has been opened
+   * @param undoes whether a command that throws leaves the state as it was
    */
   ReleasedMachine(
-      SimProcess process, int version, Supplier<ReferenceExecution> reference, Figures figures) {
+      SimProcess process,
+      int version,
+      Supplier<ReferenceExecution> reference,
+      Figures figures,
+      boolean undoes) {
+    this.undoes = undoes;
     this.process = process;
     this.version = version;
     this.disk = process.host().disk();
@@ -108,6 +115,11 @@ public class ReleasedMachine implements QueryMachine, Checkpoint {
   /** Returns the command at which this machine has thrown, or null. */
   public @Nullable Command thrownAt() {
     return thrownAt;
+  }
+
+  @Override
+  public boolean hasUndoneFailure() {
+    return undoes && thrownAt != null;
   }
 
   @Override
@@ -151,7 +163,12 @@ public class ReleasedMachine implements QueryMachine, Checkpoint {
     state.set(command.position);
     if (command.throwsIn.test(process)) {
       thrownAt = command;
-      state.clear(0, command.position / 2);
+      reference.get().thrown(command, process.nodeId());
+      if (undoes) {
+        state.clear(command.position);
+      } else {
+        state.clear(0, command.position / 2);
+      }
       figures.count("machines that threw");
       if (command.triggers != null) {
         figures.count(Feature.THROWING_RELEASES.figure());
@@ -218,8 +235,12 @@ public class ReleasedMachine implements QueryMachine, Checkpoint {
     state.or(restored);
   }
 
-  /** Fails the run if the machine has thrown before. */
+  /** Fails the run if the machine has thrown, unless it has undone a command that is skipped. */
   public void checkUsable(String call) {
+    if (undoes && thrownAt != null) {
+      reference.get().update();
+      thrownAt = thrownAt.skippedAt == 0 ? thrownAt : null;
+    }
     if (thrownAt != null) {
       fail("no call of a machine that has thrown", "calls " + call + " after " + thrownAt);
     }

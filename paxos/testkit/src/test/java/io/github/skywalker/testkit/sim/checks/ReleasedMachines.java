@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim.checks;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.simulation.Draws;
 import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
@@ -39,6 +40,10 @@ public final class ReleasedMachines {
   private final Oracle oracle;
   private final boolean risesByItself;
   private final int firstVersion;
+  private final boolean skipsByItself;
+
+  /** Whether the machines undo a command that throws. Rule K9. */
+  private final boolean undoes;
 
   /** The version for the next process of each host. */
   private final Map<Host, Integer> installed = new HashMap<>();
@@ -68,12 +73,20 @@ public final class ReleasedMachines {
     this.oracle = oracle;
     this.risesByItself = script.random.nextInt(3) != 0;
     this.firstVersion = script.swarm.has(Feature.VERSIONS) ? script.random.nextInt(2) : 0;
+    SplittableRandom skips = new Draws(script.swarm.seed.number()).of("automatic skips");
+    this.skipsByItself =
+        script.swarm.isMixed() ? script.swarm.has(Feature.AUTOMATIC_SKIPS) : skips.nextBoolean();
+    this.undoes = skipsByItself && skips.nextInt(3) != 0;
     oracle.excuseHalts(this::excusesHalt);
     oracle.excuseDeletions(this::excusesDeletion);
   }
 
   public boolean risesByItself() {
     return risesByItself;
+  }
+
+  public boolean skipsByItself() {
+    return skipsByItself;
   }
 
   public int firstVersion() {
@@ -140,7 +153,12 @@ public final class ReleasedMachines {
         group,
         id ->
             new ReferenceExecution(
-                oracle.group(id), script.fabric, highestByNode, risesByItself, new OtherGroups()));
+                oracle.group(id),
+                script.fabric,
+                highestByNode,
+                risesByItself,
+                skipsByItself,
+                new OtherGroups()));
   }
 
   private final class OtherGroups implements ReferenceExecution.Type {
@@ -160,6 +178,7 @@ public final class ReleasedMachines {
   public GroupOptions.Builder addMachine(SimProcess process, GroupOptions.Builder options) {
     return options
         .autoRaiseVersions(risesByItself)
+        .skipFailedCommands(skipsByItself)
         .machine(create(process, options.id(), script.swarm.durableMachines));
   }
 
@@ -179,7 +198,7 @@ public final class ReleasedMachines {
                 () -> reference(group),
                 figures,
                 files.computeIfAbsent(place, none -> new ReleasedMachine.Stored()))
-            : new ReleasedMachine(process, version, () -> reference(group), figures);
+            : new ReleasedMachine(process, version, () -> reference(group), figures, undoes);
     script.fabric.trace().line(host.id(), "[%d] creates a machine of version %d", group, version);
     machines.put(place, machine);
     halts.remove(place);

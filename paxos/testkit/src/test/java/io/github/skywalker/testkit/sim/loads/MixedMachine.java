@@ -5,6 +5,7 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.CloseableMachine;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.FailedExecution;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StateDigest;
@@ -23,10 +24,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -91,6 +94,11 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
   private boolean isInherited;
 
   private int openQueries;
+
+  /** The instance of the last call, and those of its commands that have no result yet. */
+  private long presentInstance;
+
+  private final List<Execution> unfinished = new ArrayList<>();
 
   private final int group;
   private final CheckpointBugs bugs;
@@ -293,18 +301,35 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
 
   @Override
   @SuppressWarnings("NullAway") // does not see the annotation of the elements in another module
-  public @Nullable Object[] executeAll(List<Execution> executions) {
+  public void executeEach(List<Execution> executions, Consumer<@Nullable Object> outputs) {
     if (isInherited) {
       count(Feature.STORED_STATE);
       fabric.figures().add("feeds kept through a close", feedOptions().isPresent() ? 1 : 0);
     }
-    Object[] outputs = executions.stream().map(this::run).toArray();
-    executions.forEach(this::executed);
-    reached(executions.get(0).instance());
+    if (executions.isEmpty() && observed != null) {
+      observed.machine.checkUsable("execute");
+    }
+    for (Execution execution : executions) {
+      presentInstance = execution.instance();
+      try {
+        outputs.accept(run(execution));
+        unfinished.add(execution);
+      } catch (IllegalStateException failure) {
+        failure.addSuppressed(new FailedExecution(execution));
+        throw failure;
+      }
+    }
+    unfinished.forEach(this::executed);
+    unfinished.clear();
+    reached(presentInstance);
     if (stored != null) {
       stored.called(executedUpTo, storedBookings);
     }
-    return outputs;
+  }
+
+  @Override
+  public boolean hasUndoneFailure() {
+    return observed != null && observed.machine.hasUndoneFailure();
   }
 
   @Override
@@ -334,6 +359,9 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
     boolean isProposal = isProposal(execution);
     if (observed != null && isProposal) {
       var command = observed.machine.run(execution);
+      if (command.skippedAt != 0) {
+        return new byte[0]; // A build without the bug has not learned of the skip yet. Rule K4.
+      }
       if (command.triggers == observed.build && observed.build.bug() == Build.Bug.DIVERGES) {
         mark.diverge(execution.instance());
       }

@@ -280,10 +280,11 @@ public final class ReleaseOperator {
       ReferenceExecution group,
       Command command,
       FailedCommand failed) {
-    if (failed.instance() != command.instance
-        || failed.commands().stream()
-            .noneMatch(
-                each -> each.number() == command.number && group.find(each.value()) == command)) {
+    group.update();
+    if (command.skippedAt != 0 && releases.skipsByItself() && !isNamed(group, command, failed)) {
+      return; // The replica has gone on to another command.
+    }
+    if (!isNamed(group, command, failed)) {
       group.fail("the failed command is named", "%s has thrown, not %s", command, failed);
     }
     Set<Integer> down = new TreeSet<>();
@@ -310,6 +311,13 @@ public final class ReleaseOperator {
             deploy(random, host, newest); // The new process may have a corrected machine.
           }
         });
+  }
+
+  private static boolean isNamed(ReferenceExecution group, Command command, FailedCommand failed) {
+    return failed.instance() == command.instance
+        && failed.commands().stream()
+            .anyMatch(
+                each -> each.number() == command.number && group.find(each.value()) == command);
   }
 
   /**

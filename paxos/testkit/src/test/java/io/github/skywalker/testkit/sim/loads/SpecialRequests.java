@@ -94,7 +94,7 @@ public final class SpecialRequests {
           (random, host, group) ->
               propose(host, group.id, releases.version(host.process()), false));
     }
-    if (swarm.has(Feature.SKIPS)) {
+    if (swarm.has(Feature.SKIPS) || swarm.has(Feature.AUTOMATIC_SKIPS)) {
       clients.recur(
           "propose a bad command",
           swarm.runNanos / 4,
@@ -112,7 +112,7 @@ public final class SpecialRequests {
    * wait for them without end.
    */
   public void beginUnevenFailures() {
-    if (swarm.has(Feature.SKIPS)) {
+    if (swarm.has(Feature.SKIPS) || swarm.has(Feature.AUTOMATIC_SKIPS)) {
       clients.recur(
           "propose a command that throws unevenly",
           swarm.runNanos / 4,

@@ -148,7 +148,10 @@ final class MixedRun {
           @Override
           public void configure(GroupOptions.Builder group) {
             GroupOptions.Builder options =
-                limits.apply(group).autoRaiseVersions(releases.risesByItself());
+                limits
+                    .apply(group)
+                    .autoRaiseVersions(releases.risesByItself())
+                    .skipFailedCommands(releases.skipsByItself());
             MixedMachine first = machine(process, group.id());
             if (checkpointBugs.areTried()) {
               options.machine(factory(first, () -> feeds.machine(host, group.id())));

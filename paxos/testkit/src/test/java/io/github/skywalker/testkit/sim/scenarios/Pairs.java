@@ -86,6 +86,9 @@ public final class Pairs {
 
     /** Returns why no run can reach the pair; null if one can. */
     @Nullable String obstacle() {
+      if (hasOlderFormat() && List.of(first.kind, second.kind).contains(Feature.AUTOMATIC_SKIPS)) {
+        return "a group skips no command by itself before the upgrade is finalized";
+      }
       return EnumSet.of(first.nodes(), second.nodes())
               .equals(EnumSet.of(Feature.Nodes.FIXED, Feature.Nodes.EPHEMERAL))
           ? "an ephemeral node never keeps its name without its disk"

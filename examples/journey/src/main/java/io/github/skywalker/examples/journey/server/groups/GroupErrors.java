@@ -29,7 +29,7 @@ public final class GroupErrors {
   public static String ofProposal(String group, ProposeResult result) {
     String what = describe(group, reasonOf(result.status()), result.detail());
     return switch (result.status()) {
-      case TOO_LARGE -> "ERR " + what;
+      case TOO_LARGE, CONFLICT -> "ERR " + what;
       default ->
           result.fate() == Status.Fate.NEVER
               ? "TRYAGAIN " + what + "; it had no effect"
@@ -56,7 +56,8 @@ public final class GroupErrors {
       case HALTED -> "has halted on this node; see its log";
       case UNAVAILABLE -> "accepts no more commands on this node; see its log";
       case STOPPED -> "has stopped on this node";
-      case NOT_MASTER, CONFLICT, NOT_CAUGHT_UP -> "has changed its master or members";
+      case CONFLICT -> "has refused the command";
+      case NOT_MASTER, NOT_CAUGHT_UP -> "has changed its master or members";
       case INVALID_NODE -> "is not served by this node";
       case TOO_LARGE -> "does not accept a command of this size";
       case OK -> "has executed the command";
