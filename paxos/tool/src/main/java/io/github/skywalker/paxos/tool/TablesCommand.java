@@ -9,7 +9,6 @@ import io.github.skywalker.paxos.admin.data.TablesOperation;
 import io.github.skywalker.paxos.admin.data.Target;
 import io.github.skywalker.paxos.operations.TextTable;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -32,13 +31,11 @@ final class TablesCommand extends StateCommand {
   @Override
   int run(Source source) throws IOException {
     JsonArray tables = new JsonArray();
-    List<String> missing = new ArrayList<>();
     Map<String, List<String>> request = Map.of();
     JsonObject part;
     do {
       part = source.read(request);
       TablesOperation.add(tables, part);
-      missing.addAll(Json.texts(part, "missing"));
       request = Map.of("after", List.of(Json.text(part, "next")));
       if (part.has("next")) {
         long rows =
@@ -52,13 +49,11 @@ final class TablesCommand extends StateCommand {
       }
     } while (part.has("next"));
     JsonObject all = new JsonObject();
-    all.addProperty("ok", missing.isEmpty());
+    all.addProperty("ok", true);
     all.add("groups", part.get("groups"));
     all.add("tables", tables);
-    all.add("missing", Json.array(missing));
     print(all, text(all));
-    missing.forEach(this::note);
-    return missing.isEmpty() ? 0 : 1;
+    return 0;
   }
 
   private static String text(JsonObject all) {

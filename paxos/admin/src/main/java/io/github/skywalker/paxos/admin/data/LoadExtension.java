@@ -59,6 +59,9 @@ public final class LoadExtension implements NodeExtension, RequestListener {
   @Override
   public void served(Served served) {
     String group = served.group();
+    if (group.equals("(catalog)")) {
+      return;
+    }
     int shard = group.indexOf("/shard-");
     String service = shard < 0 ? group : group.substring(0, shard);
     String type = served.label().map(MachineTypes.Label::type).orElse(UNKNOWN);

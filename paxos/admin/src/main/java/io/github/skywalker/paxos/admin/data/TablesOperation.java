@@ -3,8 +3,6 @@ package io.github.skywalker.paxos.admin.data;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.github.skywalker.api.Node;
-import io.github.skywalker.api.NodeException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,32 +32,23 @@ public final class TablesOperation implements DataOperation {
         read(States.through(node), Target.of(node, given.text("name")), given));
   }
 
-  /**
-   * Returns {@code tables}, the number of {@code groups}, those that are {@code done}, and more.
-   */
+  /** Returns {@code tables}, the number of {@code groups}, and those that are {@code done}. */
   public static JsonObject read(States states, Target target, Arguments given) {
     List<Target.Group> groups = target.groups();
     long deadline = System.nanoTime() + ANSWER_NANOS;
     JsonArray tables = new JsonArray();
-    List<String> missing = new ArrayList<>();
     Cursor cursor = Cursor.parse(given.optional("after"), groups);
     do {
       JsonObject request = Json.of("read", "count");
       request.addProperty("from", cursor.key());
-      try {
-        JsonObject part = states.read(groups.get(cursor.index()), request);
-        add(tables, part);
-        cursor = cursor.after(Json.text(part, "next"));
-      } catch (NodeException unavailable) {
-        missing.add(unavailable.getMessage());
-        cursor = cursor.after("");
-      }
+      JsonObject part = states.read(groups.get(cursor.index()), request);
+      add(tables, part);
+      cursor = cursor.after(Json.text(part, "next"));
     } while (cursor.index() < groups.size() && System.nanoTime() - deadline < 0);
     JsonObject answer = new JsonObject();
     answer.addProperty("groups", groups.size());
     answer.addProperty("done", cursor.index());
     answer.add("tables", tables);
-    answer.add("missing", Json.array(missing));
     if (cursor.index() < groups.size()) {
       answer.addProperty("next", cursor.toText(groups));
     }
