@@ -117,6 +117,10 @@ final class Routes {
             file("layout.js", "text/javascript; charset=utf-8"),
             "/holders.js",
             file("holders.js", "text/javascript; charset=utf-8"),
+            "/data.js",
+            file("data.js", "text/javascript; charset=utf-8"),
+            "/data.css",
+            file("data.css", "text/css; charset=utf-8"),
             "/icon.svg",
             file("icon.svg", "image/svg+xml"));
     this.ofNode = new NodeMetrics(node);

@@ -503,6 +503,7 @@ const loadView = () => Promise.all([
   view === "groups" && loadGroups(),
   isManaged && (view === "groups" || view === "zones") && loadLayout(),
   isManaged && view === "activity" && loadHolders(),
+  loadData(),
 ]);
 
 window.addEventListener("hashchange", () => {

@@ -432,7 +432,12 @@ final class AdminServerTest {
     List<String> actions =
         new ArrayList<>(
             List.of(
-                "/actions/check", "/backup/content", "/import/step", "/feed/events", "/holders"));
+                "/actions/check",
+                "/backup/content",
+                "/import/step",
+                "/feed/events",
+                "/holders",
+                "/data/rows"));
     Operations.ALL.stream()
         .filter(each -> !each.isReadOnly())
         .forEach(each -> actions.add("/operations/" + each.name()));

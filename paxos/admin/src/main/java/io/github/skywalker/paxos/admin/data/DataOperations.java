@@ -11,6 +11,7 @@ public final class DataOperations {
           new HistoryOperation(),
           new KeyPlaceOperation(),
           new RestoreStepOperation(),
+          new NamesOperation(),
           new TypesOperation(),
           new TablesOperation(),
           new RowsOperation(),
