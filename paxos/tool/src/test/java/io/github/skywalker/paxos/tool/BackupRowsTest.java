@@ -3,14 +3,21 @@ package io.github.skywalker.paxos.tool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupType;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.records.ServiceShards;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
 import io.github.skywalker.machine.rocksdb.RocksGroupType;
 import io.github.skywalker.machine.tables.RocksTableMachine;
 import io.github.skywalker.paxos.ManagedCluster;
+import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.paxos.admin.AdminOptions;
 import io.github.skywalker.paxos.admin.AdminServer;
+import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -19,6 +26,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +54,44 @@ class BackupRowsTest {
     }
   }
 
+  @Test
+  void aStaticGroupHasItsNumberAndItsReplayIsNoLoad() throws Exception {
+    Member self = new Member(1, "127.0.0.1", FreePorts.find());
+    Path backup = directory.resolve("monday");
+    for (boolean isFirstStart : List.of(true, false)) {
+      GroupOptions group =
+          GroupOptions.builder(0)
+              .membership(Membership.founding(List.of(self)))
+              .useMaster(true)
+              .machine(Shelves::new)
+              .build();
+      NodeOptions.Builder options =
+          NodeOptions.builder().self(self).dataDirectory(directory.resolve("node")).group(group);
+      try (Node node = PaxosNode.start(options.build());
+          AdminServer server =
+              AdminServer.start(node, AdminOptions.onLoopback(0).withToken(TOKEN))) {
+        node.ready().join();
+        String access = accessTo(server);
+        if (isFirstStart) {
+          node.propose(0, Shelves.SERVICE.codecs().command(new Shelves.Put("ann", "Emma", 1, "")))
+              .join();
+        }
+        assertTrue(run(0, "rows 0 books" + access).contains("Emma"));
+        assertEquals(isFirstStart, run(0, "top 0" + access).contains("ann "));
+        if (!isFirstStart) {
+          assertTrue(run(1, "rows 7" + access).contains("The group 7 cannot be read"));
+          run(0, "backup --to " + backup + access);
+        }
+      }
+    }
+    assertTrue(run(0, "rows 0 --key ann --backup " + backup).contains("Emma"));
+  }
+
+  private String accessTo(AdminServer server) throws IOException {
+    return " --admin=127.0.0.1:%s --admin-token-file=%s"
+        .formatted(server.address().getPort(), Files.writeString(directory.resolve("t"), TOKEN));
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aBackupShowsWhatItsClusterHasShown(boolean isOnDisk) throws Exception {
@@ -68,10 +114,7 @@ class BackupRowsTest {
       shelves.call(new Shelves.Fill("bob", 2)).join();
       try (AdminServer server =
           AdminServer.start(cluster.node(0), AdminOptions.onLoopback(0).withToken(TOKEN))) {
-        String access =
-            " --admin=127.0.0.1:%s --admin-token-file=%s"
-                .formatted(
-                    server.address().getPort(), Files.writeString(directory.resolve("t"), TOKEN));
+        String access = accessTo(server);
         expected = COMMANDS.stream().map(line -> run(0, line + access)).toList();
         run(0, "backup --to " + backup + access);
       }
