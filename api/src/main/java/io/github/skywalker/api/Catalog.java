@@ -91,6 +91,55 @@ public interface Catalog {
   CompletableFuture<Void> deleteShards(String name);
 
   /**
+   * Doubles the number of {@link Shards} while they serve, or waits for a split that has begun. The
+   * shards are split one after the other, and the requests to each one wait for a moment. A
+   * repetition after the end doubles the number again; {@link #beginSplit} with a count does not.
+   *
+   * @return the new number, when all new shards serve. The future has no timeout. It fails like
+   *     that of {@link #beginSplit}, and a split that has begun continues nevertheless.
+   * @throws IllegalArgumentException if shards cannot have this name
+   */
+  CompletableFuture<Integer> splitShards(String name);
+
+  /**
+   * The progress of a split.
+   *
+   * @param count the wanted number of shards
+   * @param serving the number of shards that serve now
+   */
+  record Split(int count, int serving) {
+
+    /** Whether the shards have the wanted number, and all of them serve. */
+    public boolean isDone() {
+      return serving == count;
+    }
+  }
+
+  /**
+   * Begins the next doubling on the way to a number of {@link Shards}, unless one is in progress,
+   * and returns the progress. Repeat the call with {@link Split#count} until it is done.
+   *
+   * <p>The future fails with {@link Status#CONFLICT} if doublings do not lead to the number, a
+   * shard is missing, or an upgrade is not finalized. It fails with {@link Status#UNAVAILABLE} if a
+   * shard has no majority or a dispute, a machine has no {@link Splitting} or is not ready, or a
+   * running node lacks room for two further copies of its replicas, on its disk or in its heap.
+   *
+   * @param count the wanted number; 0 for twice the present one
+   * @throws IllegalArgumentException if shards cannot have this name
+   */
+  CompletableFuture<Split> beginSplit(String name, int count);
+
+  /**
+   * A shard that was split.
+   *
+   * @param sealedAt its last instance that has changed its state. Its children continue after it.
+   */
+  record Ancestor(int id, String name, long sealedAt) {}
+
+  /** Returns the shards from which a group was split, the oldest first, as this node knows them. */
+  List<Ancestor> ancestorsOf(int group);
+
+  /**
    * Sets the number of replicas of a group, or of all {@link Shards} with the name. They are added
    * or removed afterwards.
    *

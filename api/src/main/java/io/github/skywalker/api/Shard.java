@@ -64,7 +64,49 @@ public record Shard(String name, int index, int count) {
    */
   public static int indexOf(byte[] key, int count) {
     checkCount(count);
-    return Integer.remainderUnsigned(Murmur3.hash(key), count);
+    return Integer.remainderUnsigned(hashOf(key), count);
+  }
+
+  /** Returns the hash that {@link #indexOf} uses. */
+  public static int hashOf(byte[] key) {
+    return Murmur3.hash(key);
+  }
+
+  /**
+   * Returns the two shards that replace this one in a {@linkplain Catalog#splitShards split}. The
+   * first one keeps the index.
+   *
+   * @throws IllegalArgumentException if their number would exceed {@link #MAX_COUNT}
+   */
+  public List<Shard> children() {
+    return List.of(new Shard(name, index, 2 * count), new Shard(name, index + count, 2 * count));
+  }
+
+  /**
+   * Returns the one of the {@link #children} that gets the keys with a {@linkplain #hashOf hash}.
+   */
+  public Shard childOf(int hash) {
+    return new Shard(name, index + (isOfSecondChild(hash, count) ? count : 0), 2 * count);
+  }
+
+  /** Returns whether two numbers of shards are equal, or splits lead from one to the other. */
+  public static boolean areRelated(int count, int other) {
+    return count >> Integer.numberOfTrailingZeros(count)
+        == other >> Integer.numberOfTrailingZeros(other);
+  }
+
+  private static boolean isOfSecondChild(int hash, int count) {
+    return Integer.remainderUnsigned(hash, 2 * count) >= count;
+  }
+
+  /**
+   * Returns whether this shard keeps the data of a key that it has got from its ancestors. Exactly
+   * one descendant keeps each key, also one that was stored in the wrong shard.
+   *
+   * @param firstCount the number of shards before their first split
+   */
+  public boolean inherits(byte[] key, int firstCount) {
+    return indexOf(key, count) / firstCount == index / firstCount;
   }
 
   /** Returns the shard that a group is; empty for any other group. */

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A fixed number of managed groups with one name, over which keys are spread. {@link Node#shards}
- * and {@code Client.shards} both return it.
+ * Several managed groups with one name, over which keys are spread. {@link Node#shards} and {@code
+ * Client.shards} both return it.
  *
  * <pre>{@code
  * Shards accounts = client.shards("accounts");
@@ -37,14 +37,15 @@ public interface Shards {
    * creates a single shard again that was deleted. A client needs {@link
    * ManagedOptions#clientsMayCreate}, where each shard counts as a group.
    *
-   * @param count the number of shards: 1 to {@link Shard#MAX_COUNT}. It cannot be changed.
+   * @param count the number of shards: 1 to {@link Shard#MAX_COUNT}. After a {@linkplain
+   *     Catalog#splitShards split}, a former number creates nothing.
    * @return a future that also fails as that of {@link GroupHandle#create} does, and with {@link
    *     Status#CONFLICT} if the shards exist with another number or type, or a group has their name
    * @throws IllegalArgumentException if an argument is invalid
    */
   CompletableFuture<Void> create(String type, int count, int replicas);
 
-  /** Asks the cluster for the number of shards. */
+  /** Asks the cluster for the number of shards. During a split, it is the former one. */
   CompletableFuture<Integer> count();
 
   /** Calls {@link #of(byte[])} with the UTF-8 bytes of a key. */
@@ -70,7 +71,10 @@ public interface Shards {
    */
   GroupHandle of(byte[] key);
 
-  /** Returns the handles of all shards, by their indexes. */
+  /**
+   * Returns the handles of all shards, by their indexes. The requests of a handle fail with {@link
+   * Status#INVALID_NODE} once its shard is {@linkplain Catalog#splitShards split}.
+   */
   CompletableFuture<List<GroupHandle>> all();
 
   /**

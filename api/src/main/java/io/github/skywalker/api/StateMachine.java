@@ -99,6 +99,15 @@ public interface StateMachine {
   }
 
   /**
+   * Returns the object that divides the state when a shard is split. A class that only passes the
+   * calls on to another machine should pass this call on, too. Default: empty, so that a split is
+   * refused. Thread: any.
+   */
+  default Optional<Splitting> splitting() {
+    return Optional.empty();
+  }
+
+  /**
    * Tells the machine the version of its group, for the calls that have no {@link Execution}:
    * wake-ups, queries, checkpoints and digests. The version is 0 until the first call. The node
    * calls this method after an instance that has raised the version, and before it loads a

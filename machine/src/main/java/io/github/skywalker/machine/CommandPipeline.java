@@ -1,11 +1,13 @@
 package io.github.skywalker.machine;
 
 import io.github.skywalker.api.HistorySource;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.machine.history.HistoryFiles;
 import io.github.skywalker.machine.history.InstanceNotes;
+import io.github.skywalker.proto.ShardOrigin;
 import io.github.skywalker.storage.checkpoint.CheckedFile;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.Clock;
@@ -145,7 +147,8 @@ public final class CommandPipeline {
 
   /** Returns when an idle group needs a value: for {@link WakeUps}, or to end its sessions. */
   long wakeUpAt() {
-    return Math.min(wakeUps.wakeUpAt(), sessions.allExpireAt());
+    long timers = feed.state.split().isSealed() ? Long.MAX_VALUE : wakeUps.wakeUpAt();
+    return Math.min(timers, sessions.allExpireAt());
   }
 
   /** Like the other {@code execute}, for a value whose large outputs nobody needs. */
@@ -179,22 +182,28 @@ public final class CommandPipeline {
     feed.checkOrigin(value);
     long time = Timestamp.millis(timestamp);
     isFormat9 = value.marks().isFormat9();
+    boolean isSealed = feed.state.splitAt(time).isSealed();
     if (Timestamp.era(timestamp) != era) {
       era = Timestamp.era(timestamp);
-      if (requests != null) {
+      if (requests != null && !isSealed) {
         requests.timeWasReset(time);
       }
     }
     Instant now = Instant.ofEpochMilli(time);
     HistorySource history = beginNotes(instance, time);
     feed.begin(instance, time, versions, value.marks());
-    List<StateMachine> woken = wakeUps.begin(instance, now, value.marks().format());
+    List<StateMachine> woken =
+        isSealed ? List.of() : wakeUps.begin(instance, now, value.marks().format());
     sessions.expire(time);
-    MachineVersions next = versions.after(value.entries(), verdicts);
+    MachineVersions next = versions.after(isSealed ? List.of() : value.entries(), verdicts);
     versions.requireSupported(next, machines);
 
     Commands commands = Commands.of(value.entries(), verdicts);
     BitSet skipped = skips.indexesIn(instance, commands.verdicts());
+    if (isSealed) { // Also a command without a session.
+      skipped = new BitSet();
+      skipped.set(0, commands.verdicts().size());
+    }
     boolean hasSteps = noteWrapped(value.entries(), verdicts);
     if (hasSteps && feed.contains(instance)) {
       commands = FeedPass.withoutSteps(commands);
@@ -215,11 +224,12 @@ public final class CommandPipeline {
             this);
     Commands due = messages == null ? commands : messages.due;
     SessionTable.Pass inSessions =
-        due.spans().isEmpty() ? null : sessions.new Pass(instance, time, due);
+        due.spans().isEmpty() ? null : sessions.new Pass(instance, time, due, feed.state.split());
     IntToLongFunction owners =
         inSessions == null || notes == null ? _ -> SessionOwners.NODE : inSessions::ownerOf;
     return finish(
-        new Begun(pass, inSessions, commands, value.entries().size(), next, woken, history),
+        new Begun(
+            pass, inSessions, commands, value.entries().size(), timestamp, next, woken, history),
         () -> pass.execute(inSessions == null ? due : inSessions.due, owners));
   }
 
@@ -234,6 +244,7 @@ public final class CommandPipeline {
       SessionTable.@Nullable Pass inSessions,
       Commands commands,
       int entries,
+      long timestamp,
       MachineVersions next,
       List<StateMachine> woken,
       @Nullable HistorySource history) {}
@@ -268,6 +279,9 @@ public final class CommandPipeline {
       wakeUps.end(instance, value.woken);
       wakeUps.findNext(instance, time);
       feed.end(instance, time, versions, machines.isUsed(feed.machineId()));
+      if (feed.state.split().isHeld()) {
+        feed.state.sealIfSettled(instance, value.timestamp, value.next.encode());
+      }
       if (notes != null && value.history != null) {
         value.history.recordInto(null);
         notes.end();
@@ -374,6 +388,7 @@ public final class CommandPipeline {
     machines.release(machine);
     wakeUps.restored();
     var _ = machines.renew(machine, versions.of(machine));
+    tellOrigin();
     wakeUps.restored();
     machines.source().closeReplaced();
   }
@@ -421,14 +436,27 @@ public final class CommandPipeline {
     RequestTable table = requests();
     lastMillis = Timestamp.millis(timestamp);
     table.kept.dropUpTo(instance);
-    sessions.restore(table.restore(checkpoint.requests()));
+    byte[] open = table.restore(checkpoint.requests());
     requests = table.isUnused() ? null : table;
     feed.restore(instance, checkpoint, versions, trusted);
+    // The first checkpoint of a shard has the file of its parent, whose sessions end there.
+    boolean isFirst = instance == feed.state.split().state().getOrigin().getInstance();
+    sessions.restore(isFirst ? new byte[0] : open);
     if (!machines.restore(instance, reached, checkpoint, trusted)) {
       return false;
     }
+    tellOrigin();
     wakeUps.restored();
     wakeUps.findNext(instance, Timestamp.millis(timestamp));
     return true;
+  }
+
+  private void tellOrigin() {
+    ShardOrigin origin = feed.state.split().state().getOrigin();
+    Shard.ofGroup(origin.getName())
+        .ifPresent(shard ->
+            machines.all().stream()
+                .flatMap(machine -> machine.splitting().stream())
+                .forEach(splitting -> splitting.onSplit(shard, origin.getFirstCount())));
   }
 }

@@ -5,6 +5,7 @@ import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.machine.feed.ReceivedTable;
+import io.github.skywalker.machine.feed.ShardSplit;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageResult;
 import io.github.skywalker.util.ExceptionText;
@@ -66,9 +67,20 @@ final class FeedPass implements AutoCloseable {
 
   /** Executes a step on the tables. Returns whether it is a message or a reply that is due. */
   private boolean admit(int i, FeedStep step, long millis) {
+    ShardSplit split = state.split();
+    if (split.isSealed()
+        && (step.hasCommit() || step.hasRegister() || step.hasRemove() || step.hasTrim())) {
+      return false; // The children have the consumers and the events of the seal.
+    }
     switch (step.getStepCase()) {
-      case DELIVER ->
-          messages[i] = state.received().admit(step.getDeliver()) ? step.getDeliver() : null;
+      case DELIVER -> {
+        FeedStep.Deliver message = step.getDeliver();
+        boolean isTaken = split.takesMessagesOf(message.getName());
+        // Without its number, a step only tells the answered messages.
+        if (state.received().admit(isTaken ? message : message.toBuilder().clearNumber().build())) {
+          messages[i] = message;
+        }
+      }
       case ANSWER -> replies[i] = state.sent().answer(step.getAnswer());
       case BIND -> state.sent().bind(step.getBind());
       case FORWARD -> state.forward(step.getForward());
@@ -77,6 +89,7 @@ final class FeedPass implements AutoCloseable {
       case REMOVE -> state.remove(step.getRemove());
       case TRIM -> state.trimUpTo(step.getTrim());
       case SEAL -> state.seal(millis);
+      case HOLD -> state.hold(step.getHold(), millis);
       case STEP_NOT_SET -> {}
     }
     return messages[i] != null || replies[i] != null;

@@ -29,6 +29,10 @@ public record SessionResult(Kind kind, long number, @Nullable Object output) {
     FORGOTTEN,
     /** An earlier sequence number is missing, so the entry has no effect. */
     EARLY,
+    /** The shard is about to be split, so the proposal has no effect now. Rule Z1. */
+    HELD,
+    /** The shard is sealed, and never executes the proposal or a later one. Rule Z3. */
+    SEALED,
     /** The session does not exist, so the entry has no effect. */
     EXPIRED,
     /** A session was opened. */

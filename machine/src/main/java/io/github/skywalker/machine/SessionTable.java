@@ -6,6 +6,7 @@ import io.github.skywalker.machine.Commands.Span;
 import io.github.skywalker.machine.OpenSessions.Session;
 import io.github.skywalker.machine.OpenSessions.Use;
 import io.github.skywalker.machine.SessionResult.Kind;
+import io.github.skywalker.machine.feed.ShardSplit;
 import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.NotInlined;
 import java.io.ByteArrayInputStream;
@@ -72,9 +73,19 @@ final class SessionTable {
    * @param session null if the entry has opened a session, or has none
    * @param repeated the number of first commands whose sequence numbers were used before
    * @param ofAll the result of all commands; null if the others use up their sequence numbers
+   * @param ofNew the result of the commands that are not repeated, if a split stops them
    */
   private record Decision(
-      Span span, @Nullable Session session, int repeated, @Nullable SessionResult ofAll) {}
+      Span span,
+      @Nullable Session session,
+      int repeated,
+      @Nullable SessionResult ofAll,
+      @Nullable SessionResult ofNew) {
+
+    Decision(Span span, @Nullable Session session, int repeated, @Nullable SessionResult ofAll) {
+      this(span, session, repeated, ofAll, null);
+    }
+  }
 
   /** The entries of sessions in one value, while the machines execute them. */
   final class Pass {
@@ -84,6 +95,7 @@ final class SessionTable {
     private final long instance;
     private final long time;
     private final Decision[] decisions;
+    private final ShardSplit split;
 
     /** The large outputs that are stored. */
     private Map<HeldBytes, byte[]> copies = Map.of();
@@ -91,7 +103,8 @@ final class SessionTable {
     private boolean hasCallers;
 
     /** Decides which commands are executed. */
-    Pass(long instance, long time, Commands commands) {
+    Pass(long instance, long time, Commands commands, ShardSplit split) {
+      this.split = split;
       this.instance = instance;
       this.time = time;
       this.decisions = new Decision[commands.spans().size()];
@@ -100,7 +113,10 @@ final class SessionTable {
         Span span = commands.spans().get(i);
         Decision decision = decide(span);
         decisions[i] = decision;
-        boolean executes = decision.ofAll == null && span.step().machine() != Entry.TOMBSTONE;
+        boolean executes =
+            decision.ofAll == null
+                && decision.ofNew == null
+                && span.step().machine() != Entry.TOMBSTONE;
         if (!executes || decision.repeated > 0) {
           skipped = skipped == null ? new BitSet() : skipped;
           skipped.set(span.first(), executes ? span.first() + decision.repeated : span.end());
@@ -126,7 +142,9 @@ final class SessionTable {
 
     private Decision decide(Span span) {
       SessionStep step = span.step();
-      if (step.sequence() == 0) {
+      if (step.sequence() == 0 && split.isSealed()) {
+        return new Decision(span, null, 0, SessionResult.of(Kind.SEALED));
+      } else if (step.sequence() == 0) {
         return new Decision(span, null, 0, new SessionResult(Kind.OPENED, open(step, time), null));
       }
       Session session = sessions.use(step.session());
@@ -141,10 +159,15 @@ final class SessionTable {
       }
       noteUse(session, time);
       if (step.sequence() > session.lastSequence + 1) {
-        return new Decision(span, session, 0, SessionResult.of(Kind.EARLY));
+        return new Decision(
+            span, session, 0, SessionResult.of(split.isSealed() ? Kind.SEALED : Kind.EARLY));
       }
       int count = span.end() - span.first();
       int repeated = (int) Math.min(count, session.lastSequence + 1 - step.sequence());
+      if (split.isSealed() || split.isHeld()) {
+        Kind kind = split.isSealed() ? Kind.SEALED : Kind.HELD;
+        return new Decision(span, session, repeated, null, SessionResult.of(kind));
+      }
       session.lastSequence += count - repeated;
       return new Decision(span, session, repeated, null);
     }
@@ -213,6 +236,10 @@ final class SessionTable {
       for (int i = 0; i < decision.repeated; i++) {
         SessionResult stored = session.results.get(step.sequence() + i);
         outputs[span.first() + i] = stored == null ? SessionResult.of(Kind.FORGOTTEN) : stored;
+      }
+      if (decision.ofNew != null) {
+        Arrays.fill(outputs, span.first() + decision.repeated, span.end(), decision.ofNew);
+        return;
       }
       boolean isKnown = hasExecuted.test(step.machine());
       int next = span.first() + decision.repeated;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.SessionResult.Kind;
+import io.github.skywalker.machine.feed.ShardSplit;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.disk.PageFile;
 import io.github.skywalker.storage.disk.SpillStore;
@@ -52,7 +53,7 @@ final class SessionTableTest {
   private List<SessionResult> execute(List<Entry> entries) {
     table.expire(time);
     Commands commands = Commands.of(entries, Collections.nCopies(entries.size(), Verdict.EXECUTE));
-    SessionTable.Pass pass = table.new Pass(++instance, time, commands);
+    SessionTable.Pass pass = table.new Pass(++instance, time, commands, ShardSplit.NONE);
     Object[] outputs = new Object[commands.headers().size()];
     for (int i = 0; i < outputs.length; i++) {
       if (pass.due.verdicts().get(i) == Verdict.EXECUTE) {

@@ -286,8 +286,7 @@ final class ShardsTest {
     (count == 4 ? four : six).join();
     assertFails(Status.CONFLICT, "has " + count + " shards", count == 4 ? six : four);
     assertFails(Status.CONFLICT, "type", ofNewClient().create(RELAY, count, 3));
-    assertFails(
-        Status.CONFLICT, "cannot be changed", cluster.node(0).shards(NAME).create(TYPE, 5, 3));
+    assertFails(Status.CONFLICT, "split-shards", cluster.node(0).shards(NAME).create(TYPE, 5, 3));
     cluster.node(1).shards(NAME).create(TYPE, count, 3).join();
     assertEquals(new Shard(NAME, 0, count).allGroups(), groups());
   }

@@ -46,6 +46,9 @@ public final class FeedState {
     /** Gets the size of each message that enters the backlog. */
     default void onSent(long bytes) {}
 
+    /** Called when the replica has executed or loaded the seal of its shard. */
+    default void onSealed() {}
+
     /** Holds the events of a value until all machines have executed it. */
     default SpillStore results() {
       return SpillStore.onHeap();
@@ -74,6 +77,7 @@ public final class FeedState {
     final PendingEffects effects;
     final SortedMap<String, ConsumerPosition> consumers = new ConcurrentSkipListMap<>();
     OptionalLong sealedMillis = OptionalLong.empty();
+    volatile ShardSplit split = ShardSplit.NONE;
 
     Tables(Host host) {
       this.files = host.newFiles();
@@ -196,6 +200,9 @@ public final class FeedState {
   /** Publishes the events and messages of a value that all machines have executed. */
   public void end(long instance, long millis, FeedOptions options) throws IOException {
     Tables own = own();
+    if (own.split.isSealed()) {
+      return;
+    }
     boolean hasEvents = own.effects.hasEvents();
     boolean hasMessages = own.effects.hasMessages();
     // First, so that a large value stays complete.
@@ -224,6 +231,34 @@ public final class FeedState {
     if (tables != EMPTY) {
       tables.sent.releaseCommands();
       tables.received.releaseOutputs();
+    }
+  }
+
+  /* Splits. Rule Z1. */
+
+  /** The split of this shard. */
+  public ShardSplit split() {
+    return tables.split;
+  }
+
+  /** Begins a hold, unless one lasts. */
+  public void hold(FeedStep.Hold hold, long millis) {
+    own().split = split().held(hold, millis);
+  }
+
+  /** Takes the time of the next value, which may end the hold, and returns the split. */
+  public ShardSplit splitAt(long millis) {
+    if (split().isHeld()) {
+      tables.split = split().at(millis);
+    }
+    return split();
+  }
+
+  /** Seals the shard at the end of a value in a hold, if all its messages have replies. */
+  public void sealIfSettled(long instance, long timestamp, byte[] versions) {
+    if (unanswered().isEmpty()) {
+      own().split = split().sealed(instance, timestamp, versions, events().newest());
+      host.onSealed();
     }
   }
 
@@ -302,6 +337,9 @@ public final class FeedState {
     ConsumerPosition.Builder known = before.toBuilder();
     known.setHistory(before.getHistory() == 0 ? consumer.getHistory() : before.getHistory());
     known.setOwner(before.getOwner() == 0 ? consumer.getOwner() : before.getOwner());
+    if (consumer.hasKeyHash() && consumer.getOwner() == known.getOwner()) {
+      known.setKeyHash(consumer.getKeyHash());
+    }
     Claim claim = consumer.getClaim();
     if (consumer.hasClaim()
         && claim.getSubscriber() != before.getClaim().getSubscriber()
@@ -329,6 +367,11 @@ public final class FeedState {
       // A consumer of the whole shard may commit through the handle of any key.
       long owner = before == null ? next.getOwner() : before.getOwner();
       ConsumerPosition.Builder row = next.toBuilder().setOwner(owner);
+      if (before != null && before.hasKeyHash()) {
+        row.setKeyHash(before.getKeyHash());
+      } else if (owner != next.getOwner()) {
+        row.clearKeyHash();
+      }
       if (before != null && before.hasClaim()) {
         row.setClaim(before.getClaim());
       }
@@ -381,6 +424,9 @@ public final class FeedState {
     FeedImage.Builder image = FeedImage.newBuilder();
     image.addAllConsumers(tables.consumers.values());
     tables.sealedMillis.ifPresent(image::setSealedMillis);
+    if (!split().equals(ShardSplit.NONE)) {
+      image.setSplit(split().state());
+    }
     return tables.events.capture(image, messages());
   }
 
@@ -402,7 +448,8 @@ public final class FeedState {
   /** Writes the state for {@link #resume} in the next process. */
   public void keep(KeptFeed.Point point) throws IOException {
     FeedFiles files = own().files;
-    if (files != null) {
+    // The replay of the sessions needs each hold at its instance, and a kept feed skips its steps.
+    if (files != null && !split().state().hasHold()) {
       KeptFeed kept = files.directory().kept();
       kept.begin();
       try (Checkpoint.Snapshot snapshot = capture()) {
@@ -448,6 +495,10 @@ public final class FeedState {
     image.getConsumersList().forEach(each -> own().consumers.put(each.getName(), each));
     own().sent.restore(messages);
     own().received.restore(messages);
+    own().split = new ShardSplit(image.getSplit());
+    if (split().isSealed()) {
+      host.onSealed();
+    }
     onEvents.run();
     onMessages.run();
   }

@@ -171,6 +171,13 @@ public final class ReceivedTable {
     return Collections.unmodifiableList(first);
   }
 
+  /** Returns the ids of the senders that may still ask for a result. */
+  public synchronized List<Integer> sendersWithResults() {
+    return senders.keySet().stream()
+        .filter(id -> !requireNonNull(senders.get(id)).results.isEmpty())
+        .toList();
+  }
+
   /** Whether no delivery has ever arrived. */
   public synchronized boolean isEmpty() {
     return senders.isEmpty();

@@ -3,6 +3,7 @@ package io.github.skywalker.network.feed;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.FeedException.Reason;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.Watches;
 import io.github.skywalker.proto.FeedAnswer;
@@ -42,6 +43,7 @@ final class FeedReader {
 
   private final CompletableFuture<Void> started;
   private final Map<GroupKey, GroupCursor> cursors = new LinkedHashMap<>();
+  final InheritedEvents inherited = new InheritedEvents(cursors.values());
 
   /** The first groups, until their positions are known. */
   private final Set<GroupCursor> starting = new HashSet<>();
@@ -199,7 +201,9 @@ final class FeedReader {
     List<GroupCursor> added = new ArrayList<>();
     for (FeedAnswer.Listed group : all.getGroupsList()) {
       GroupKey key = GroupKey.of(group.getName());
-      if (!cursors.containsKey(key) && !deleted.contains(group.getId())) {
+      boolean awaitsSplit = // The cursor of the ancestor will pass its position on.
+          group.getAncestorsList().stream().map(GroupKey::of).anyMatch(cursors::containsKey);
+      if (!cursors.containsKey(key) && !deleted.contains(group.getId()) && !awaitsSplit) {
         GroupCursor cursor = new GroupCursor(this, key);
         cursor.watch.setGroup(group.getId());
         cursors.put(key, cursor);
@@ -208,8 +212,10 @@ final class FeedReader {
     }
     if (isFirst) {
       if (selection.start() instanceof Selection.After after) {
+        Set<String> ancestors = new HashSet<>();
+        all.getGroupsList().forEach(group -> ancestors.addAll(group.getAncestorsList()));
         after.named().keySet().stream()
-            .filter(name -> !cursors.containsKey(GroupKey.of(name)))
+            .filter(name -> !cursors.containsKey(GroupKey.of(name)) && !ancestors.contains(name))
             .forEach(queue::addDeletion);
       }
       starting.addAll(added);
@@ -231,12 +237,36 @@ final class FeedReader {
       if (cursor != null) {
         cursor.stop();
         noteStarted(cursor);
+        inherited.check();
       }
       listAgain();
     }
   }
 
   /* The cursors. */
+
+  /** Replaces the cursor of a shard by those of its children. Rule Z6. */
+  void split(GroupCursor parent, Shard shard) {
+    cursors.remove(parent.key);
+    parent.stop();
+    deleted.add(parent.watch.getGroup());
+    List<GroupCursor> added = new ArrayList<>();
+    for (Shard child :
+        selection.group() instanceof GroupFinder.OfKey key
+            ? List.of(shard.childOf(key.hash()))
+            : shard.children()) {
+      if (!cursors.containsKey(GroupKey.of(child.group()))) {
+        GroupCursor cursor = parent.continueIn(child);
+        cursors.put(cursor.key, cursor);
+        added.add(cursor);
+      }
+    }
+    if (isStarting(parent)) {
+      starting.addAll(added);
+      noteStarted(parent);
+    }
+    added.forEach(GroupCursor::findStart);
+  }
 
   boolean isStarting(GroupCursor cursor) {
     return starting.contains(cursor);

@@ -7,13 +7,16 @@ import io.github.skywalker.api.FeedEvent;
 import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.FeedException.Reason;
 import io.github.skywalker.api.FeedPosition;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.ShardSplitException;
 import io.github.skywalker.network.requests.Watches;
 import io.github.skywalker.proto.EventPosition;
 import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.FeedCall;
 import io.github.skywalker.proto.FeedPoll;
 import io.github.skywalker.proto.FeedResults.Result;
+import io.github.skywalker.proto.ShardOrigin;
 import io.github.skywalker.proto.StoredEvent;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +60,18 @@ final class GroupCursor {
   /** Whether the listener has taken an error since the last events. */
   private boolean hasFailed;
 
+  /** The position that the subscription has reached in an ancestor of the shard; null if none. */
+  private @Nullable EventPosition reachedBefore;
+
+  /** Null unless the shard comes from a split, and may have to wait for another one. */
+  private @Nullable ShardOrigin origin;
+
+  /** The first error after which the listener may have left out events; null if there was none. */
+  InheritedEvents.@Nullable Gap gap;
+
+  /** Whether a call has found that the shard is split. Thread: any. */
+  private volatile boolean isSplit;
+
   GroupCursor(FeedReader reader, GroupKey key) {
     this.reader = reader;
     this.queue = reader.queue;
@@ -93,12 +108,32 @@ final class GroupCursor {
     reader.unpause(this);
   }
 
+  /** Makes a call in the group. Its refusal must go to {@link #refused}. */
+  CompletableFuture<FeedAnswer> send(FeedCall.Builder call) {
+    return reader
+        .feeds
+        .calls
+        .call(key, call)
+        .whenComplete((answer, failure) -> {
+          if (failure != null && ShardSplitException.isCauseOf(failure)) {
+            isSplit = true;
+          }
+        });
+  }
+
+  /** Returns the cursor that continues in a child of this shard. */
+  GroupCursor continueIn(Shard child) {
+    GroupCursor next = new GroupCursor(reader, GroupKey.of(child.group()));
+    next.reachedBefore = watch.hasAfter() ? watch.getAfter() : reachedBefore;
+    return next;
+  }
+
   private void call(FeedCall.Builder question, Consumer<FeedAnswer> then) {
     reader.call(
         () ->
             isStopped
                 ? CompletableFuture.completedFuture(FeedAnswer.getDefaultInstance())
-                : reader.feeds.calls.call(key, question),
+                : send(question),
         answer -> {
           if (answer.getIsReplaced()) {
             requireNonNull(reader.consumer).replaced();
@@ -141,35 +176,50 @@ final class GroupCursor {
       // A listed id stays, so that a group which has taken the name counts as a later one.
       watch.setGroup(watch.hasGroup() ? watch.getGroup() : answer.getGroup().getId());
     }
+    origin =
+        answer.hasOrigin() && pages == null && !reader.selection.isOfKey()
+            ? answer.getOrigin()
+            : null;
     if (pages != null) {
       pages.restart(0);
     } else if (!answer.getHistoryChanged().isEmpty()) {
       refused(Reason.HISTORY_CHANGED, answer.getHistoryChanged());
-    } else if (beginsInFormerShards()) {
+    } else if (beginsInFormerShards(answer.getGroup().getAncestorsList())) {
       refused(
           Reason.HISTORY_CHANGED,
           "the positions belong to shards that were deleted, and created again with another"
               + " number");
     } else {
       claim(answer);
-      attach(answer, firstPosition(answer));
+      EventPosition first = firstPosition(answer);
+      boolean isInherited = origin != null && first.getNumber() < origin.getOwnAfter().getNumber();
+      attach(answer, origin != null && isInherited ? origin.getOwnAfter() : first);
     }
   }
 
   /** Whether the subscriber has no position in this shard, but one in a shard that it replaces. */
-  private boolean beginsInFormerShards() {
+  private boolean beginsInFormerShards(List<String> ancestors) {
     return !reader.selection.isOfType() // A subscriber of a type gets the deletions.
         && reader.selection.start() instanceof Selection.After after
         && !after.named().containsKey(name)
-        && after.named().keySet().stream().anyMatch(other -> ShardSuccession.replaces(name, other));
+        && after.named().keySet().stream()
+            .anyMatch(other ->
+                ShardSuccession.replaces(name, other)
+                    && ancestors.stream().allMatch(each -> ShardSuccession.replaces(each, other)));
   }
 
   private EventPosition firstPosition(FeedAnswer answer) {
     Selection.Start start = reader.selection.start();
-    if (!reader.isStarting(this)) {
+    if (reachedBefore != null) {
+      return reachedBefore;
+    } else if (!reader.isStarting(this)) {
       return EventPosition.getDefaultInstance();
     } else if (start instanceof Selection.After after) {
-      return FeedCodec.write(after.named().getOrDefault(name, after.other()));
+      FeedPosition newest = after.other();
+      for (String ancestor : answer.getGroup().getAncestorsList()) {
+        newest = after.named().getOrDefault(ancestor, newest);
+      }
+      return FeedCodec.write(after.named().getOrDefault(name, newest));
     } else if (start instanceof Selection.OfConsumer) {
       return answer.getConsumers(0).getPosition();
     }
@@ -183,19 +233,29 @@ final class GroupCursor {
       queue.add(name, List.of(), position);
       reader.noteStarted(this);
       await();
+      reader.inherited.check();
     }
   }
 
   /* The events. */
 
   void await() {
-    if (reader.hasRoomFor(this)) {
+    if ((origin == null || reader.inherited.admits(this, origin)) && reader.hasRoomFor(this)) {
       watcher.await(watch);
     }
   }
 
+  boolean isLeftOut() {
+    return phase == Phase.LEFT_OUT || phase == Phase.AWAITS_RIGHT;
+  }
+
   private void received(Result result) {
-    boolean isLeftOut = phase == Phase.LEFT_OUT || phase == Phase.AWAITS_RIGHT;
+    if (result.getKind() == Result.Kind.SPLIT) {
+      isSplit = true;
+      refused(Reason.NO_GROUP, result.getDetail());
+      return;
+    }
+    boolean isLeftOut = isLeftOut();
     if (result.getIsDenial()) {
       phase = isLeftOut ? Phase.AWAITS_RIGHT : Phase.DENIED;
     } else if (!isLeftOut) {
@@ -238,6 +298,7 @@ final class GroupCursor {
     watch.setAfter(events.getUpTo());
     queue.add(name, events.getEventsList(), events.getUpTo());
     await();
+    reader.inherited.check();
   }
 
   /** Passes on the restore of a key. The later events are asked for again. */
@@ -270,9 +331,28 @@ final class GroupCursor {
 
   /* Errors. */
 
+  /** Takes the error of the shard from which this one would have got its inherited events. */
+  void refuseFrom(InheritedEvents.Gap ofSource) {
+    gap = ofSource;
+    refused(ofSource.reason(), ofSource.detail());
+  }
+
   void refused(Reason reason, String detail) {
     if (isStopped) {
       return;
+    }
+    Shard shard = isSplit ? Shard.ofGroup(name).orElse(null) : null;
+    if (shard != null) {
+      if (pages != null) {
+        queue.addDeletion(name); // A mirror loads the children.
+      }
+      reader.split(this, shard);
+      return;
+    }
+    if (gap == null
+        && watch.hasAfter()
+        && (reason == Reason.FELL_BEHIND || reason == Reason.HISTORY_CHANGED)) {
+      gap = new InheritedEvents.Gap(watch.getAfter().getNumber(), reason, detail);
     }
     FeedException error =
         new FeedException(reason, name, "The subscription to " + key + " has ended: " + detail);
@@ -322,6 +402,7 @@ final class GroupCursor {
       }
       reader.noteStarted(this);
       checkLeftOut();
+      reader.inherited.check();
     }
   }
 
@@ -335,7 +416,7 @@ final class GroupCursor {
     }
     // A watch that is allowed again has no result until the group has an event.
     reader.call(
-        () -> reader.feeds.calls.call(key, FeedCall.newBuilder().setStatus(true)),
+        () -> send(FeedCall.newBuilder().setStatus(true)),
         this::readmit,
         (reason, detail) -> {
           if (reason == Reason.NO_GROUP) {

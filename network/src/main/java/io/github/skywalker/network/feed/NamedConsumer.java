@@ -35,10 +35,11 @@ final class NamedConsumer {
    * the subscription, so that it cannot replace a newer one. Rule O18.
    */
   FeedCall.Builder registration(boolean isLaterGroup) {
-    return FeedCall.newBuilder()
+    return reader
+        .selection
+        .newCall()
         .setRegister(name)
         .setClaim(Claim.newBuilder().setSubscriber(subscriber).setSince(isLaterGroup ? since : 0))
-        .setOwner(reader.selection.owner())
         .setCheck(
             reader.selection.isOfType()
                 ? FeedCall.Check.HISTORY // The listener has got the deletions of the type.
@@ -70,7 +71,7 @@ final class NamedConsumer {
   }
 
   FeedCall.Builder commit(EventPosition position) {
-    FeedCall.Builder call = FeedCall.newBuilder().setOwner(reader.selection.owner());
+    FeedCall.Builder call = reader.selection.newCall();
     call.getCommitBuilder().setName(name).setPosition(position);
     return call;
   }

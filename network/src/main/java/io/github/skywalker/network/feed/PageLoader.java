@@ -111,7 +111,7 @@ final class PageLoader {
         .setQuestion(question)
         .setConsistency(ReadConsistency.LINEARIZABLE.name());
     reader.attempt(
-        reader.feeds.calls.call(cursor.key, call),
+        cursor.send(call),
         page -> {
           if (step == present) {
             answered(page);

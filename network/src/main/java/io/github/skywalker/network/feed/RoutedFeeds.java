@@ -7,6 +7,7 @@ import io.github.skywalker.api.Feed;
 import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.Feeds;
 import io.github.skywalker.api.GroupFeed;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.Watches;
 import io.github.skywalker.util.Checksum;
@@ -66,7 +67,7 @@ public final class RoutedFeeds implements Feeds {
 
   /** Returns the feed of a key of shards. Each call and each subscription finds its group first. */
   public GroupFeed ofKey(byte[] key, Supplier<CompletableFuture<GroupKey>> lookup) {
-    return group(new GroupFinder.OfKey(ownerOf(key), lookup));
+    return group(new GroupFinder.OfKey(ownerOf(key), Shard.hashOf(key), lookup));
   }
 
   /** Groups store the result, so the function must never change. The result is never 0. */

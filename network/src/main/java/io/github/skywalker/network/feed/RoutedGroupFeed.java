@@ -9,8 +9,10 @@ import io.github.skywalker.api.FeedStatus;
 import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.ShardSplitException;
 import io.github.skywalker.proto.ConsumerChange;
 import io.github.skywalker.proto.ConsumerPosition;
 import io.github.skywalker.proto.FeedAnswer;
@@ -97,12 +99,25 @@ final class RoutedGroupFeed extends SelectedFeed implements GroupFeed {
 
   private CompletableFuture<FeedAnswer> call(FeedCall.Builder call) {
     return group instanceof GroupFinder.OfKey key
-        ? key.lookup().get().thenCompose(found -> call(found, call.setOwner(key.owner())))
+        ? key.lookup().get().thenCompose(found -> call(found, key.owning(call)))
         : call(((GroupFinder.Fixed) group).group(), call);
   }
 
   private CompletableFuture<FeedAnswer> call(GroupKey found, FeedCall.Builder call) {
     feeds.claims.find(found, call.getCommit().getName()).ifPresent(call::setClaim);
-    return feeds.calls.call(found, call);
+    return feeds
+        .calls
+        .call(found, call)
+        .exceptionallyCompose(failure -> {
+          Shard shard =
+              ShardSplitException.isCauseOf(failure)
+                  ? Shard.ofGroup(found.name()).orElse(null)
+                  : null;
+          if (shard == null || !(call.hasKeyHash() || call.hasCommit())) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          // The first child continues the feed of a whole shard. Rule Z6.
+          return call(GroupKey.of(shard.childOf(call.getKeyHash()).group()), call.clearClaim());
+        });
   }
 }

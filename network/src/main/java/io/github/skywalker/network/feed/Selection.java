@@ -3,6 +3,7 @@ package io.github.skywalker.network.feed;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.Mirror;
+import io.github.skywalker.proto.FeedCall;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +18,14 @@ record Selection(@Nullable GroupFinder group, String type, ByteString prefix, St
     return group == null;
   }
 
-  /** Identifies the key to which the consumers belong; 0 if they belong to none. */
-  long owner() {
-    return group instanceof GroupFinder.OfKey key ? key.owner() : 0;
+  /** Whether the subscription follows the shard of one key. */
+  boolean isOfKey() {
+    return group instanceof GroupFinder.OfKey;
+  }
+
+  /** Begins a call for a named consumer. */
+  FeedCall.Builder newCall() {
+    return group == null ? FeedCall.newBuilder() : group.owning(FeedCall.newBuilder());
   }
 
   /** The first position in each group. */

@@ -9,6 +9,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.RequestRouter.Limits;
+import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Labels;
@@ -54,7 +55,7 @@ final class HeldRequests {
    *
    * @param key selects its shard; null if the proposal names its group
    */
-  private record Held(long number, Proposal proposal, byte @Nullable [] key) {}
+  private record Held(long number, Proposal proposal, @Nullable KeyedProposal key) {}
 
   /** A query whose answer is the number of shards. */
   private record Count(long number, Query query) {}
@@ -117,9 +118,10 @@ final class HeldRequests {
    * refusal.
    *
    * @param key selects one of the shards that the proposal names; null for a single group
+   * @param isPassedOn whether it comes from a shard that is split, and so waits behind no other one
    */
   synchronized @Nullable ProposeResult add(
-      Proposal proposal, byte @Nullable [] key, Limits ofGroup) {
+      Proposal proposal, @Nullable KeyedProposal key, Limits ofGroup, boolean isPassedOn) {
     ProposeResult refusal =
         closed != null
             ? ProposeResult.of(Status.INVALID_NODE, closed)
@@ -129,7 +131,7 @@ final class HeldRequests {
     }
     String name = proposal.group.name();
     OfShards waiting = key == null ? shardsBefore(proposal.group) : shardsOf(name);
-    if (waiting == null) {
+    if (waiting == null || isPassedOn) {
       place(proposal);
     } else {
       waiting.proposals.add(new Held(++added, proposal, key));
@@ -230,19 +232,21 @@ final class HeldRequests {
       OfShards waiting,
       Long deadline,
       long upTo,
-      @Nullable Integer count,
+      @Nullable FeedAnswer told,
       @Nullable Throwable failure) {
     if (!waiting.equals(shards.get(name))) {
       return;
     }
     waiting.lookups.remove(deadline);
-    if (count != null) {
-      List<GroupKey> found = counts.learn(name, count);
+    if (told != null) {
+      int count = told.getShards();
+      ShardRoutes found = counts.routesFor(name, count);
+      told.getSplitShardsList().forEach(index -> found.noteSplit(index, count));
       takeProposals(
           waiting,
           any -> true,
           held -> {
-            held.proposal.group = ShardCounts.among(found, requireNonNull(held.key));
+            held.proposal.group = requireNonNull(held.key).enter(found);
             place(held.proposal);
           });
       byte[] answer = ByteBuffer.allocate(Integer.BYTES).putInt(count).array();
@@ -437,7 +441,10 @@ final class HeldRequests {
     for (Held next = queue.peek(); next != null; next = queue.peek()) {
       Proposal proposal = next.proposal;
       if (next.number <= caughtUpFor) {
-        proposal.end(ProposeResult.of(Status.INVALID_NODE, groups.describeAbsent(key)));
+        proposal.end(
+            groups.isSplit(key)
+                ? Proposal.SPLIT
+                : ProposeResult.of(Status.INVALID_NODE, groups.describeAbsent(key)));
       } else if (now - proposal.admittedAt >= proposal.timeoutNanos) {
         proposal.end(
             ProposeResult.of(

@@ -58,6 +58,11 @@ public interface KnownGroups {
     return false;
   }
 
+  /** Whether the copy knows that the children of a shard have replaced it. */
+  default boolean isSplit(GroupKey group) {
+    return false;
+  }
+
   /** Returns the options of this node's replica of a group; null if it has none. */
   default @Nullable GroupOptions optionsOf(int id) {
     return null;

@@ -31,6 +31,10 @@ final class Proposal implements Runnable {
   static final ProposeResult SKIPPED =
       ProposeResult.of(Status.CANCELLED, "an operator has skipped the command");
 
+  /** The result of a proposal that a shard has left to its children. Rule Z3. */
+  static final ProposeResult SPLIT =
+      ProposeResult.of(Status.INVALID_NODE, ShardSplitException.DETAIL);
+
   /** The key for which the proposal has its place in the {@link #intake}. */
   final GroupKey admittedFor;
 
@@ -117,8 +121,13 @@ final class Proposal implements Runnable {
 
   /** Passes the result to the callback. */
   @Override
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   public void run() {
-    callback.done(HeldOutputs.read(Objects.requireNonNull(result)));
+    if (result == SPLIT && callback instanceof KeyedProposal keyed) {
+      keyed.onSplit(this);
+    } else {
+      callback.done(HeldOutputs.read(Objects.requireNonNull(result)));
+    }
   }
 
   /** Whether one request can carry this proposal after another one; see {@link Runs}. */

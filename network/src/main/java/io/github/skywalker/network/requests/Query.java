@@ -80,7 +80,7 @@ final class Query implements Runnable {
       HeldOutputs.complete(future, held);
     } else {
       NodeException failure = (NodeException) found;
-      if (failure.status() == Status.INVALID_NODE) {
+      if (failure.status() == Status.INVALID_NODE && !(failure instanceof ShardSplitException)) {
         ifNoGroup.run();
       }
       future.completeExceptionally(failure);

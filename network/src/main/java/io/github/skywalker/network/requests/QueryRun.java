@@ -165,6 +165,8 @@ final class QueryRun<T> {
       }
     } else if (reply.getKind() == GroupReply.Kind.REFUSED) {
       fail(Replies.statusOf(reply), reply.getDetail());
+    } else if (reply.getIsSplit()) {
+      end(0, new ShardSplitException());
     } else if (reply.getKind() == GroupReply.Kind.NO_GROUP) {
       fail(Status.INVALID_NODE, reply.getDetail());
     } else if (Replies.isHalted(reply)) {

@@ -10,6 +10,7 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.CreateGroup;
+import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.FeedCall;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Purpose;
@@ -218,7 +219,7 @@ public final class RequestRouter<T> {
    * requests that wait for it may have taken all places. The future fails if there are no shards.
    * Thread: any.
    */
-  CompletableFuture<Integer> countShards(String name, long timeoutNanos) {
+  CompletableFuture<FeedAnswer> countShards(String name, long timeoutNanos) {
     GroupKey catalog = GroupKey.of(Catalog.GROUP);
     FeedCall call =
         FeedCall.newBuilder().setList(FeedCall.Listing.newBuilder().setShards(name)).build();
@@ -235,9 +236,9 @@ public final class RequestRouter<T> {
     return lookup.futureUnless(null).thenApply(answer -> countIn(name, answer));
   }
 
-  private static int countIn(String name, byte[] answer) {
-    int count = Replies.feedAnswer(answer).getShards();
-    if (count == 0) {
+  private static FeedAnswer countIn(String name, byte[] answer) {
+    FeedAnswer count = Replies.feedAnswer(answer);
+    if (count.getShards() == 0) {
       throw new NodeException(
           Status.INVALID_NODE,
           "the cluster has no shards with the name \""

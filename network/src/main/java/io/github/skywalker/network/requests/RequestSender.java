@@ -5,12 +5,14 @@ import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.network.requests.RequestRouter.Limits;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -61,6 +63,26 @@ public final class RequestSender {
       ProposeOptions how,
       Duration timeout,
       ProposeCallback callback) {
+    propose(group, value, how, timeout, callback, false);
+  }
+
+  /** Like {@link #propose}, for a proposal that is older than those which wait for their shards. */
+  void passOn(
+      GroupKey group,
+      byte[] value,
+      ProposeOptions how,
+      Duration timeout,
+      ProposeCallback callback) {
+    propose(group, value, how, timeout, callback, true);
+  }
+
+  private void propose(
+      GroupKey group,
+      byte[] value,
+      ProposeOptions how,
+      Duration timeout,
+      ProposeCallback callback,
+      boolean isPassedOn) {
     GroupKey key = groups.resolve(group);
     GroupOptions own = key.hasId() ? groups.optionsOf(key.id()) : null;
     Proposal proposal =
@@ -73,20 +95,28 @@ public final class RequestSender {
         proposal,
         held.isEmpty() && (own != null || groups.isReady(key))
             ? routerOf(key).intakeOf(key).propose(proposal, limits)
-            : held.add(proposal, null, limits));
+            : held.add(proposal, null, limits, isPassedOn));
   }
 
-  /** Like {@link #propose}, to the shard of a key, after the number of the shards has arrived. */
+  /**
+   * Like {@link #propose}, to the shard of a key's hash. It may first ask for the number of shards.
+   */
   public void proposeByKey(
       String shards,
-      byte[] key,
+      int hash,
       byte[] value,
       ProposeOptions how,
       Duration timeout,
       ProposeCallback callback) {
-    Proposal proposal = new Proposal(GroupKey.of(shards), value, how, timeout, callback);
+    KeyedProposal keyed = new KeyedProposal(this, shards, hash, callback);
+    ShardRoutes routes = held.counts.routesOf(shards);
+    if (routes != null) {
+      propose(keyed.enter(routes), value, how, timeout, keyed);
+      return;
+    }
+    Proposal proposal = new Proposal(GroupKey.of(shards), value, how, timeout, keyed);
     proposal.lateLimits = lateLimits;
-    reportIfRefused(proposal, held.add(proposal, key, Limits.NONE));
+    reportIfRefused(proposal, held.add(proposal, keyed, Limits.NONE, false));
   }
 
   private void reportIfRefused(Proposal proposal, @Nullable ProposeResult refusal) {
@@ -126,6 +156,15 @@ public final class RequestSender {
     return count
         .futureUnless(held.add(count))
         .thenApply(answer -> ByteBuffer.wrap(answer).getInt());
+  }
+
+  /**
+   * Asks the cluster for the shards that serve, by their indexes. During a split, their numbers
+   * differ.
+   */
+  public CompletableFuture<List<Shard>> shardsOf(String name, Duration timeout) {
+    return countShards(name, new byte[0], timeout)
+        .thenApply(count -> held.counts.serving(name, count));
   }
 
   /**

@@ -28,6 +28,12 @@ final class Session<T> {
    */
   static final long MAX_IDLE_NANOS = TimeUnit.MINUTES.toNanos(4);
 
+  /**
+   * For this time after the split of the shard is known, proposals are passed on without a request.
+   * Later, the name may belong to another group.
+   */
+  private static final long SPLIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   static final ProposeResult UNWANTED =
       ProposeResult.of(
           Status.CANCELLED, "not executed while its condition was true, and never will be");
@@ -56,6 +62,8 @@ final class Session<T> {
 
   private enum Phase {
     CLOSED,
+    /** The session is closed, because its shard is split. */
+    SPLIT,
     /** The session must be opened, or the request for that must be repeated. */
     TO_OPEN,
     OPENING,
@@ -128,7 +136,8 @@ final class Session<T> {
   }
 
   void closeIfIdle(long now) {
-    if (phase == Phase.OPEN && !isActive() && now - repliedAt > MAX_IDLE_NANOS) {
+    if ((phase == Phase.OPEN && !isActive() && now - repliedAt > MAX_IDLE_NANOS)
+        || (phase == Phase.SPLIT && now - repliedAt > SPLIT_NANOS)) {
       enter(Phase.CLOSED, 0);
     }
   }
@@ -140,7 +149,7 @@ final class Session<T> {
 
   /** Closes the session if no proposal waits, and its group is an earlier one than the given. */
   void closeIfBefore(int newGroup) {
-    if (phase == Phase.OPEN && !isActive() && group < newGroup) {
+    if ((phase == Phase.OPEN || phase == Phase.SPLIT) && !isActive() && group < newGroup) {
       enter(Phase.CLOSED, 0);
     }
   }
@@ -155,14 +164,18 @@ final class Session<T> {
       proposal.deadline = previous.deadline;
     }
     unreported.add(proposal);
-    unnumbered.add(proposal);
+    if (phase == Phase.SPLIT) {
+      proposal.end(Proposal.SPLIT);
+    } else {
+      unnumbered.add(proposal);
+    }
   }
 
   private void enter(Phase next, long nextId) {
     byId.remove(id, this);
     phase = next;
     id = nextId;
-    if (next != Phase.CLOSED) {
+    if (next != Phase.CLOSED && next != Phase.SPLIT) {
       byId.put(id, this);
     }
   }
@@ -178,7 +191,7 @@ final class Session<T> {
     }
     if (!isActive()) {
       attempts.end();
-      if (phase != Phase.OPEN) {
+      if (phase != Phase.OPEN && phase != Phase.SPLIT) {
         enter(Phase.CLOSED, 0);
       }
     } else if (phase != Phase.OPENING && attempts.begin(now)) {
@@ -280,14 +293,16 @@ final class Session<T> {
                   "the session with "
                       + attempts.describeGroup()
                       + " has expired, so it is unknown whether the proposal was executed"));
-      case NO_GROUP -> foundNoGroup(whole.message());
+      case NO_GROUP -> foundNoGroup(whole.message(), now);
       case REFUSED -> refused(whole.message(), now);
       case RETRY, WORKING, NOT_WORKING, RUNNING_NODES, UNRECOGNIZED -> retry(whole.message(), now);
     }
   }
 
-  private void foundNoGroup(GroupReply reply) {
-    if (!Replies.isDenial(reply) && isNeverAccepted(reply)) {
+  private void foundNoGroup(GroupReply reply, long now) {
+    if (reply.getIsSplit()) {
+      foundSplit(reply, now);
+    } else if (!Replies.isDenial(reply) && !key.hasId() && isNeverAccepted(reply)) {
       beginAgain();
     } else if (!Replies.isDenial(reply)) {
       end(
@@ -299,10 +314,33 @@ final class Session<T> {
     }
   }
 
-  /** Whether the deleted group of a name has refused the only copy of the oldest proposal. */
+  /**
+   * Leaves the proposals to the children of the shard, if it cannot have executed them. Rule Z3.
+   */
+  private void foundSplit(GroupReply reply, long now) {
+    Proposal oldest = oldest();
+    if (reply.getIsSealed() && oldest != null && reply.getSequence() > oldest.sequence) {
+      if (attempts.isPresent(reply)) { // An earlier reply is lost.
+        rewind();
+      }
+      return;
+    }
+    if (reply.getIsSealed() || isNeverAccepted(reply)) {
+      beginAgain();
+    }
+    end(
+        ProposeResult.of(
+            Status.TIMEOUT,
+            attempts.describeGroup()
+                + " was split and deleted, so it is unknown whether the proposal was executed"),
+        Proposal.SPLIT);
+    repliedAt = now;
+    enter(Phase.SPLIT, 0);
+  }
+
+  /** Whether a deleted group has refused the only copy of the oldest proposal. */
   private boolean isNeverAccepted(GroupReply reply) {
-    return !key.hasId()
-        && attempts.isPresent(reply)
+    return attempts.isPresent(reply)
         && !sent.isEmpty()
         && reply.getSequence() == sent.element().sequence
         && reply.getSequence() > repeatedUpTo;

@@ -2,54 +2,93 @@ package io.github.skywalker.network.requests;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Shard;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The numbers of shards that a node or a client has learned. Rule G29. Thread: any. */
 public final class ShardCounts {
-  /** The groups of shards. They are doubtful after a request has not found one of them. */
-  private record Known(List<GroupKey> groups, boolean isDoubtful) {}
 
   /** Changed under the lock, and read without it. */
-  private final Map<String, Known> known = new ConcurrentHashMap<>();
+  private final Map<String, ShardRoutes> known = new ConcurrentHashMap<>();
 
   /** Guarded by `this`. */
   private int knownGroups;
 
-  /** Returns the group of a key; null if the number of shards must be asked for. */
-  public @Nullable GroupKey groupOf(String name, byte[] key) {
-    Known last = known.get(name);
-    return last == null || last.isDoubtful ? null : among(last.groups, key);
+  /** Returns null if the number of shards must be asked for. */
+  @Nullable ShardRoutes routesOf(String name) {
+    ShardRoutes last = known.get(name);
+    return last == null || last.isDoubtful ? null : last;
   }
 
-  /** Returns the group that a key had at the last answer; null if there was none. */
-  public @Nullable GroupKey lastGroupOf(String name, byte[] key) {
-    Known last = known.get(name);
-    return last == null ? null : among(last.groups, key);
+  /** Returns the group of a key's hash; null if the number of shards must be asked for. */
+  public @Nullable GroupKey groupOf(String name, int hash) {
+    return groupIn(routesOf(name), hash);
   }
 
-  static GroupKey among(List<GroupKey> groups, byte[] key) {
-    return groups.get(Shard.indexOf(key, groups.size()));
+  /** Returns the group that a key's hash had at the last answer; null if there was none. */
+  public @Nullable GroupKey lastGroupOf(String name, int hash) {
+    return groupIn(known.get(name), hash);
   }
 
-  /** Notes the number of shards, and returns their groups. */
-  public synchronized List<GroupKey> learn(String name, int count) {
-    List<GroupKey> groups =
-        new Shard(name, 0, count).allGroups().stream().map(GroupKey::of).toList();
-    Known before = known.put(name, new Known(groups, false));
-    knownGroups += count - (before == null ? 0 : before.groups.size());
+  private static @Nullable GroupKey groupIn(@Nullable ShardRoutes routes, int hash) {
+    return routes == null ? null : routes.first(hash).leaf(hash).group;
+  }
+
+  /** Notes that the shard of a key's hash is split, and returns the child that has the key. */
+  public GroupKey split(GroupKey group, int hash) {
+    Shard shard = Shard.ofGroup(group.name()).orElseThrow();
+    ShardRoutes routes = known.get(shard.name());
+    ShardRoutes.Route last = routes == null ? null : routes.first(hash).leaf(hash);
+    return last != null && last.group.equals(group)
+        ? last.split(hash).group
+        : GroupKey.of(shard.childOf(hash).group());
+  }
+
+  /**
+   * Returns the shards with a number, and the children in place of those that are known as split.
+   */
+  List<Shard> serving(String name, int count) {
+    ShardRoutes routes = known.get(name);
+    return IntStream.range(0, count)
+        .mapToObj(index -> new Shard(name, index, count))
+        .flatMap(shard ->
+            routes != null && routes.isSplit(shard) ? shard.children().stream() : Stream.of(shard))
+        .sorted(Comparator.comparingInt(Shard::index))
+        .toList();
+  }
+
+  /** Notes the number of shards. */
+  public void learn(String name, int count) {
+    var _ = routesFor(name, count);
+  }
+
+  synchronized ShardRoutes routesFor(String name, int count) {
+    ShardRoutes routes = known.get(name);
+    knownGroups += count - (routes == null ? 0 : routes.count());
+    if (routes == null) {
+      routes = new ShardRoutes(name, count);
+      known.put(name, routes);
+    } else {
+      routes.learn(count);
+    }
     if (knownGroups > Catalog.MAX_GROUPS) { // No cluster has as many, so some were deleted.
       known.keySet().removeIf(other -> !other.equals(name));
       knownGroups = count;
     }
-    return groups;
+    return routes;
   }
 
   /** Lets the next request ask for the number again, because a group was not found. */
   public synchronized void doubt(String name) {
-    known.computeIfPresent(name, (same, last) -> new Known(last.groups, true));
+    ShardRoutes routes = known.get(name);
+    if (routes != null) {
+      routes.isDoubtful = true;
+    }
   }
 
   void doubtAll() {

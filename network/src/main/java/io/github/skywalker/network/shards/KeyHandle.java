@@ -13,11 +13,13 @@ import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.ShardCounts;
+import io.github.skywalker.network.requests.ShardSplitException;
 import io.github.skywalker.util.Clock;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The handle of a key. Each call finds the key's shard anew. Rule G29. Thread: any. */
@@ -25,12 +27,14 @@ final class KeyHandle extends RoutedHandle {
   private final RoutedShards shards;
   private final ShardCounts counts;
   private final byte[] key;
+  private final int hash;
 
   KeyHandle(RoutedShards shards, byte[] key) {
     super(shards.handles());
     this.shards = shards;
     this.counts = sender.counts();
     this.key = key;
+    this.hash = Shard.hashOf(key);
   }
 
   private GroupKey among(int count) {
@@ -44,7 +48,7 @@ final class KeyHandle extends RoutedHandle {
 
   /** Returns the group of the key; null while the number of shards is unknown. */
   private @Nullable GroupKey group() {
-    return counts.groupOf(shards.name(), key);
+    return counts.groupOf(shards.name(), hash);
   }
 
   /** Returns the group of the key, or else the name under which its requests wait. */
@@ -62,7 +66,7 @@ final class KeyHandle extends RoutedHandle {
 
   @Override
   public String name() {
-    GroupKey last = counts.lastGroupOf(shards.name(), key);
+    GroupKey last = counts.lastGroupOf(shards.name(), hash);
     return last == null ? shards.name() : last.name();
   }
 
@@ -80,61 +84,58 @@ final class KeyHandle extends RoutedHandle {
 
   @Override
   void send(byte[] value, ProposeOptions how, ProposeCallback callback) {
-    ProposeCallback noting =
-        result -> {
-          noteEnd(result.status());
-          callback.done(result);
-        };
-    GroupKey group = group();
-    if (group != null) {
-      sender.propose(group, value, how, timeout, noting);
-    } else {
-      sender.proposeByKey(shards.name(), key, value, how, timeout, noting);
-    }
+    sender.proposeByKey(shards.name(), hash, value, how, timeout, callback);
   }
 
   @Override
   public CompletableFuture<NodeInfo> master() {
-    return pass(find().thenCompose(group -> sender.routerOf(group).master(group, timeout)));
+    return inShard(group -> sender.routerOf(group).master(group, timeout));
   }
 
   @Override
   public CompletableFuture<Integer> version(int machineId) {
-    return pass(
-        find().thenCompose(group -> sender.routerOf(group).version(group, machineId, timeout)));
+    return inShard(group -> sender.routerOf(group).version(group, machineId, timeout));
+  }
+
+  /** Asks for the shard of the key, and makes a call in it. */
+  private <T> CompletableFuture<T> inShard(Function<GroupKey, CompletableFuture<T>> call) {
+    return pass(find().thenCompose(group -> following(group, call)));
+  }
+
+  /** Makes a call in a shard, or in its descendant that has the key now. Rule Z3. */
+  private <T> CompletableFuture<T> following(
+      GroupKey group, Function<GroupKey, CompletableFuture<T>> call) {
+    return call.apply(group)
+        .exceptionallyCompose(failure ->
+            ShardSplitException.isCauseOf(failure)
+                ? following(counts.split(group, hash), call)
+                : CompletableFuture.failedFuture(failure));
   }
 
   @Override
   CompletableFuture<byte[]> ask(OptionalInt machine, byte[] question, ReadConsistency consistency) {
     requireNonNull(consistency, "consistency");
-    GroupKey known = group();
-    if (known != null) {
-      return askIn(known, machine, question, consistency, timeout);
-    }
     byte[] own = question.clone(); // The caller may use its array again.
     Clock clock = sender.clock();
     long deadline = clock.nanos() + timeout.toNanos();
-    return pass(
-        sender
-            .countShards(shards.name(), own, timeout)
-            .thenCompose(count ->
-                askIn(
-                    among(count),
+    Function<GroupKey, CompletableFuture<byte[]>> query =
+        group ->
+            sender
+                .routerOf(group)
+                .query(
+                    group,
                     machine,
                     own,
                     consistency,
-                    Duration.ofNanos(deadline - clock.nanos()))));
-  }
-
-  private CompletableFuture<byte[]> askIn(
-      GroupKey group,
-      OptionalInt machine,
-      byte[] question,
-      ReadConsistency consistency,
-      Duration time) {
-    return sender
-        .routerOf(group)
-        .query(group, machine, question, consistency, time, () -> noteEnd(Status.INVALID_NODE));
+                    Duration.ofNanos(deadline - clock.nanos()),
+                    () -> {});
+    GroupKey known = group();
+    return pass(
+        known != null
+            ? following(known, query)
+            : sender
+                .countShards(shards.name(), own, timeout)
+                .thenCompose(count -> following(among(count), query)));
   }
 
   /** Returns a future of this handle that ends like another one. */

@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
@@ -148,7 +149,7 @@ final class RequestSenderTest {
     for (int i = 0; i < 6; i++) {
       sender.proposeByKey(
           "s",
-          new byte[1],
+          Shard.hashOf(new byte[1]),
           new byte[1],
           ProposeOptions.DEFAULT,
           ofSeconds(1),

@@ -108,7 +108,7 @@ final class ManagedCopy {
     for (CatalogGroup row : catalog.getGroupsList()) {
       names.put(row.getId(), row.getName());
       // A static group may have been converted meanwhile.
-      if (isFirst || row.getId() < Catalog.GROUP || recoversWanted(row)) {
+      if (isFirst || row.getId() < Catalog.GROUP || succeedsWanted(row)) {
         wanted.add(row.getId());
       }
     }
@@ -119,8 +119,10 @@ final class ManagedCopy {
     hasSeenDeletion |= !isFirst && hasDeletedSince(before);
   }
 
-  private boolean recoversWanted(CatalogGroup row) {
-    return row.getFormerList().stream().anyMatch(wanted::contains)
+  /** Whether a group recovers a wanted one, or was split from it. */
+  private boolean succeedsWanted(CatalogGroup row) {
+    return row.getAncestorsList().stream().anyMatch(each -> wanted.contains(each.getId()))
+        || row.getFormerList().stream().anyMatch(wanted::contains)
         || (row.hasRecoveredFrom() && wanted.contains(row.getRecoveredFrom()))
         || row.getRecoveriesList().stream().anyMatch(each -> wanted.contains(each.getSource()));
   }

@@ -34,6 +34,11 @@ record FeedHost(int group, NodeServices services, @Nullable GroupCheckpoints kep
   }
 
   @Override
+  public void onSealed() {
+    services.facts().onSealed(group);
+  }
+
+  @Override
   public SpillStore results() {
     return services.limits().results();
   }

@@ -52,6 +52,7 @@ final class CatalogCalls implements Catalog {
   private final ClusterView view;
   private final CatalogAccess access;
   private final GroupEndings endings;
+  private final SplitCalls splits;
   private final Sources sources;
   private final LossSurvey losses;
   private final Joining joining;
@@ -65,6 +66,7 @@ final class CatalogCalls implements Catalog {
       ClusterView view,
       CatalogAccess access,
       GroupEndings endings,
+      SplitCalls splits,
       Sources sources,
       LossSurvey losses,
       Joining joining,
@@ -77,6 +79,7 @@ final class CatalogCalls implements Catalog {
     this.view = view;
     this.access = access;
     this.endings = endings;
+    this.splits = splits;
     this.sources = sources;
     this.losses = losses;
     this.health = health;
@@ -190,6 +193,24 @@ final class CatalogCalls implements Catalog {
   @Override
   public CompletableFuture<Void> deleteShards(String name) {
     return toUser(endings.delete(Shard.checkName(name), Meaning.SHARDS, false, Set.of()));
+  }
+
+  @Override
+  public CompletableFuture<Integer> splitShards(String name) {
+    return toUser(splits.split(Shard.checkName(name)));
+  }
+
+  @Override
+  public CompletableFuture<Split> beginSplit(String name, int count) {
+    return toUser(splits.begin(Shard.checkName(name), count));
+  }
+
+  @Override
+  public List<Ancestor> ancestorsOf(int group) {
+    return Optional.ofNullable(view.catalog().group(group)).stream()
+        .flatMap(row -> row.getAncestorsList().stream())
+        .map(each -> new Ancestor(each.getId(), each.getName(), each.getSealedAt()))
+        .toList();
   }
 
   @Override
@@ -389,7 +410,7 @@ final class CatalogCalls implements Catalog {
     return state.group(name) != null
         ? List.of()
         : state
-            .shardsOf(name)
+            .servingShardsOf(name)
             .sorted(Comparator.comparing(CatalogGroup::getName, SHORT_FIRST))
             .map(CatalogGroup::getId)
             .toList();

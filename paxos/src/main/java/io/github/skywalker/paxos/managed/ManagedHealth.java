@@ -112,6 +112,7 @@ final class ManagedHealth implements HealthCheck.Managed {
     Warnings found = new Warnings();
     SortedMap<Integer, String> steps = parts.tasks.slow();
     steps.putAll(parts.planner.warnings());
+    steps.putAll(parts.splits.warnings());
     steps.putAll(parts.tasks.failures());
     steps.forEach((key, why) -> found.add(why, key < 0 ? Catalog.GROUP : key));
     Stream.of(

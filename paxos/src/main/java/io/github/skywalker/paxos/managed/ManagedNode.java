@@ -37,6 +37,7 @@ import io.github.skywalker.paxos.managed.requests.FeedRequests;
 import io.github.skywalker.paxos.managed.requests.NearestReplicas;
 import io.github.skywalker.paxos.managed.requests.NodeRouters;
 import io.github.skywalker.paxos.managed.requests.RequestServer;
+import io.github.skywalker.paxos.managed.splits.ShardSplits;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.GroupRequest;
@@ -63,6 +64,8 @@ public final class ManagedNode implements Visitors {
   final ClusterView view;
   final FeedRequests feedRequests;
   final Couriers couriers;
+  final ShardSplits splits;
+  final SplitCalls splitCalls;
   final NodeRouters routers;
   final FormerVotes votes;
   final GroupEndings endings;
@@ -121,7 +124,7 @@ public final class ManagedNode implements Visitors {
             resources.nodeId(), resources.world().disk(), this::checkSoon, resources.changes());
     this.view = new ClusterView(resources, machine::state, groups, facts, attributes);
     resources.labels().use(new CatalogLabels(machine::state));
-    groups.use(new FactsInCatalog(view));
+    groups.use(new FactsInCatalog(view, this::onSealed));
 
     NearestReplicas nearest = new NearestReplicas(view, links);
     this.feedRequests = new FeedRequests(resources, view, nearest);
@@ -135,6 +138,7 @@ public final class ManagedNode implements Visitors {
         new Tasks(loop, clock, options.lease().dividedBy(2), this::checkSoon, resources.labels());
     MessageCalls betweenGroups = routers.messageCalls(RoutedCalls.DEFAULT_TIMEOUT);
     this.couriers = new Couriers(resources, view, access, betweenGroups);
+    this.splits = new ShardSplits(resources, view, access);
     this.outages = new Outages(view, options);
     this.typeVersions = new TypeVersions(view, facts.peers());
     this.planner = new Planner(resources, view, machine, outages, typeVersions, tasks, access);
@@ -156,6 +160,7 @@ public final class ManagedNode implements Visitors {
             this::listen);
     this.surveys = new Surveys(resources, network, view, access, replicas::isOpening);
     this.endings = new GroupEndings(resources, view, access, surveys, betweenGroups);
+    this.splitCalls = new SplitCalls(resources, view, access, surveys);
     Newcomers newcomers = new Newcomers(resources, view);
     this.joining = new Joining(resources, cluster, network, view, newcomers, this::joined);
 
@@ -179,6 +184,7 @@ public final class ManagedNode implements Visitors {
             view,
             access,
             endings,
+            splitCalls,
             new Sources(resources, view, checkpoints),
             new LossSurvey(loop, view, access, betweenGroups),
             joining,
@@ -192,6 +198,10 @@ public final class ManagedNode implements Visitors {
 
   private CompletableFuture<Void> awaitKnownDeletions() {
     return endings.awaitKnownDeletions();
+  }
+
+  private void onSealed(int group) {
+    splits.onSealed(group);
   }
 
   private void checkSoon() {

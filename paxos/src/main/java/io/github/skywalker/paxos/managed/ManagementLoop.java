@@ -119,6 +119,8 @@ final class ManagementLoop {
           parts.tasks.stop();
           parts.loading.stop();
           parts.endings.stop();
+          parts.splits.stop();
+          parts.splitCalls.stop();
           parts.votes.stop();
           parts.newGroups.stop();
         },
@@ -215,6 +217,7 @@ final class ManagementLoop {
         parts.arrival.check(now);
       }
       parts.couriers.check();
+      parts.splits.check();
       parts.feedRequests.watches.checkAdditions();
       parts.planner.check(parts.outages.check(now), now);
     }

@@ -10,6 +10,7 @@ import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogLoading;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Members;
+import io.github.skywalker.paxos.managed.splits.SplitObstacles;
 import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.Inquiries;
@@ -42,6 +43,7 @@ final class Surveys {
   private final ClusterView view;
   private final CatalogAccess access;
   private final IntPredicate isOpening;
+  private final SplitObstacles splits;
   private final Inquiries<SurveyAnswer> inquiries;
   private boolean isCatchingUp;
   private boolean isStopped;
@@ -64,6 +66,7 @@ final class Surveys {
     this.view = view;
     this.access = access;
     this.isOpening = isOpening;
+    this.splits = new SplitObstacles(resources, view);
     this.inquiries = new Inquiries<>(loop, resources.clock(), resources.storage().boot());
   }
 
@@ -74,22 +77,29 @@ final class Surveys {
   CompletableFuture<Sightings> of(List<CatalogGroup> rows) {
     CompletableFuture<Sightings> all = CompletableFuture.completedFuture(new Sightings());
     for (List<CatalogGroup> part : Lists.partition(rows, MAX_GROUPS)) {
-      all = all.thenCompose(seen -> ask(part).thenApply(seen::add));
+      all =
+          all.thenCompose(seen ->
+              ask(
+                      part,
+                      Survey.newBuilder().addAllGroups(Lists.transform(part, CatalogGroup::getId)))
+                  .thenApply(seen::add));
     }
     return all;
   }
 
-  private CompletableFuture<Map<Integer, SurveyAnswer>> ask(List<CatalogGroup> rows) {
+  /** Asks the running members of shards for a reason against their split. */
+  CompletableFuture<Map<Integer, SurveyAnswer>> ofSplit(String name, List<CatalogGroup> rows) {
+    return ask(rows, Survey.newBuilder().setSplitOf(name));
+  }
+
+  private CompletableFuture<Map<Integer, SurveyAnswer>> ask(
+      List<CatalogGroup> rows, Survey.Builder subject) {
     Group catalog = view.local(Catalog.GROUP);
     if (isStopped || catalog == null) {
       return CompletableFuture.failedFuture(closing());
     }
     List<Integer> members = Members.idsOf(catalog.view().membership());
-    Survey question =
-        Survey.newBuilder()
-            .addAllGroups(Lists.transform(rows, CatalogGroup::getId))
-            .setCatalogUpTo(view.catalogUpTo())
-            .build();
+    Survey question = subject.setCatalogUpTo(view.catalogUpTo()).build();
     Set<Integer> nodes = new TreeSet<>(members);
     rows.forEach(row -> nodes.addAll(row.getMembersList()));
     nodes.removeIf(node -> node == view.self() || !view.isUp(node));
@@ -153,6 +163,12 @@ final class Surveys {
 
   private SurveyAnswer answerTo(Survey question) {
     SurveyAnswer.Builder answer = SurveyAnswer.newBuilder().setId(question.getId());
+    if (!question.getSplitOf().isEmpty()) {
+      answer.setIsOpeningShards(
+          view.catalogUpTo() < question.getCatalogUpTo()
+              || splits.isOpening(question.getSplitOf()));
+      splits.ofShards(question.getSplitOf()).ifPresent(answer::setSplitObstacle);
+    }
     Set<Integer> running = new TreeSet<>(Set.of(view.self()));
     view.runningNodes().forEach(node -> running.add(node.getMember().getNode()));
     for (int node : running) {

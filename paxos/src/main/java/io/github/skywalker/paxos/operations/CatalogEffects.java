@@ -68,6 +68,23 @@ final class CatalogEffects {
         .thenApply(done -> List.of(new Row().with("name", name).with("count", count)));
   }
 
+  /**
+   * Begins or continues a split. Command lines repeat the operation while its row awaits shards.
+   */
+  static CompletableFuture<Row> splitShards(Catalog catalog, Request request) {
+    String name = request.text(Parameter.SHARDS_NAME);
+    return catalog
+        .beginSplit(name, request.argument(Parameter.ANY_COUNT).map(Integer::parseInt).orElse(0))
+        .thenApply(split -> {
+          Row row =
+              new Row()
+                  .with("name", name)
+                  .with("count", split.count())
+                  .with("serving", split.serving());
+          return split.isDone() ? row : row.with("awaits", "shards");
+        });
+  }
+
   /** Sets or ends the preferred zone of a group, and returns a row that describes it. */
   static CompletableFuture<Row> preferZone(Catalog catalog, Request request) {
     Optional<String> zone =

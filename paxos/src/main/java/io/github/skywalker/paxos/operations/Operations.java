@@ -385,6 +385,13 @@ public final class Operations {
             .onFullNodes()
             .takes(SHARDS_NAME, TYPE, COUNT, REPLICAS),
         changesCatalog(
+                "split-shards",
+                "Doubles the number of shards while they serve.",
+                CatalogEffects::splitShards)
+            .says("\"{name}\" has {serving} of {count} shards.")
+            .onFullNodes()
+            .takes(SHARDS_NAME, Parameter.ANY_COUNT),
+        changesCatalog(
                 "delete-group",
                 "Deletes a managed group with all its data.",
                 (catalog, request) ->

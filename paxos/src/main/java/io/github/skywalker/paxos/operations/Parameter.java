@@ -69,6 +69,13 @@ public record Parameter(
       new Parameter("name", "the name of the shards", Kind.TEXT, false, Shard::checkName);
   static final Parameter COUNT =
       number("count", "a number of shards from 1 to " + Shard.MAX_COUNT, 1, Shard.MAX_COUNT);
+  static final Parameter ANY_COUNT =
+      new Parameter(
+          "count",
+          "the wanted number of shards; default: twice the present one",
+          Kind.NUMBER,
+          true,
+          COUNT.check);
   static final Parameter CONSUMER = name("consumer", "the name of a consumer");
   static final Parameter TYPE = name("type", "the type of a group");
   static final Parameter ANY_ZONE =

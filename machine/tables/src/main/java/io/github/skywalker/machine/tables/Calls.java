@@ -69,7 +69,10 @@ final class Calls {
   /** The size of the changes that the timers of the present wake-up have made or tried. */
   private long wakeUpBytes;
 
-  /** False if the last timer that was due lay in a deleted range, or waits for a restore. */
+  /**
+   * False if the last timer that was due lay in a deleted range, waits for a restore, or belonged
+   * to another shard.
+   */
   private boolean hasFired;
 
   Calls(Declarations declared) {
@@ -89,6 +92,11 @@ final class Calls {
     return jobs.get();
   }
 
+  /** Hides the entries that a split has left to another shard. */
+  Store own(Store store) {
+    return declared.inheritance.hideIn(store);
+  }
+
   Transaction present() {
     checkState(
         present != null,
@@ -98,7 +106,7 @@ final class Calls {
 
   Result execute(Command<?> command, Execution execution, Store store) {
     groupVersion = execution.version();
-    Transaction transaction = new Transaction(store, groupVersion, causeOf(execution));
+    Transaction transaction = new Transaction(own(store), groupVersion, causeOf(execution));
     if (command instanceof Restore.Step step) {
       return new RestoreSteps(declared, this).execute(step, execution, transaction);
     }
@@ -137,7 +145,7 @@ final class Calls {
   }
 
   Result answer(Query<?> query, Store store) {
-    Transaction transaction = new Transaction(restores.forQueries(store), groupVersion, null);
+    Transaction transaction = new Transaction(own(restores.forQueries(store)), groupVersion, null);
     transaction.scope = scopes.of(query, groupVersion);
     present = transaction;
     try {
@@ -155,7 +163,7 @@ final class Calls {
   }
 
   void executeReply(MessageReply reply, Transaction.Cause cause, Store store) {
-    Transaction transaction = new Transaction(store, groupVersion, cause);
+    Transaction transaction = new Transaction(own(store), groupVersion, cause);
     transaction.scope = scopes.ofKey(reply.keys().flatMap(MessageKeys::sender), groupVersion);
     transaction.isReply = true;
     notes.begin(transaction.scope.key(), cause.time().toEpochMilli());
@@ -197,7 +205,7 @@ final class Calls {
   Optional<Instant> wakeUpTime(Store store) {
     Optional<Instant> timer =
         nextDue(store).map(due -> Instant.ofEpochMilli(Layout.millisOfDue(due)));
-    Optional<Instant> step = jobs().nextStep(store, groupVersion);
+    Optional<Instant> step = jobs().nextStep(own(store), groupVersion);
     return step.isEmpty() || (timer.isPresent() && timer.get().isBefore(step.get())) ? timer : step;
   }
 
@@ -223,16 +231,21 @@ final class Calls {
         fired++) {
       byte[] timer = Layout.timerOfDue(due);
       String name = declared.timersOf(timer).table().last.stage.name();
+      boolean isForeign = declared.inheritance.isForeign(timer);
       int savepoint = effects.savepoint();
       try {
-        steps.change(store -> fire(timer, new Transaction(store, groupVersion, cause, ahead)));
+        steps.change(store ->
+            fire(
+                timer,
+                new Transaction(isForeign ? store : own(store), groupVersion, cause, ahead)));
         if (hasFired) {
           byName.merge(name, new FiredTimers(name, 1, 0, ""), FiredTimers::plus);
         }
       } catch (RefusedException refusal) {
         effects.rollBack(savepoint);
         notes.end(Note.Cause.TIMER, "", timer, String.valueOf(refusal.getMessage()));
-        steps.change(store -> postpone(timer, new Transaction(store, groupVersion, cause, ahead)));
+        steps.change(
+            store -> postpone(timer, new Transaction(own(store), groupVersion, cause, ahead)));
         String reason = String.valueOf(refusal.getMessage());
         byName.merge(name, new FiredTimers(name, 0, 1, reason), FiredTimers::plus);
       }
@@ -250,7 +263,7 @@ final class Calls {
       }
     }
     if (due == null) {
-      jobs().step(cause, groupVersion, steps);
+      jobs().step(cause, groupVersion, steps, this::own);
     }
     return due != null && format >= 9;
   }
@@ -261,6 +274,12 @@ final class Calls {
   }
 
   private void fire(byte[] timer, Transaction transaction) {
+    if (declared.inheritance.isForeign(timer)) {
+      hasFired = false;
+      var _ = transaction.setTimer(timer, null);
+      transaction.finish();
+      return;
+    }
     Declarations.Stored found = declared.timersOf(timer);
     byte[] key = notes.sourceIn(groupVersion).isPresent() ? notes.keyOf(timer) : null;
     long now = transaction.cause().time().toEpochMilli();

@@ -48,6 +48,7 @@ final class Declarations {
   private final ReplyFunctions replies;
   private Service service;
   private Conversion conversion = Conversion.NONE;
+  final Inheritance inheritance = new Inheritance(this);
   private Jobs jobs = Jobs.NONE;
   private volatile boolean isComplete;
 
@@ -215,7 +216,8 @@ final class Declarations {
               List.of(
                   conversion,
                   new Deletion(this),
-                  new Filling(List.copyOf(indexes.values()), conversion)));
+                  new Filling(List.copyOf(indexes.values()), conversion),
+                  inheritance));
       isComplete = true;
     }
     return service;

@@ -4,6 +4,7 @@ import com.google.common.primitives.Longs;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -54,18 +55,26 @@ final class Jobs {
     return Optional.of(shown).filter(text -> !text.isEmpty());
   }
 
-  /** Makes the steps that are due at a time. */
-  void step(Transaction.Cause cause, int version, Calls.Steps steps) throws Exception {
+  /**
+   * Makes the steps that are due at a time.
+   *
+   * @param own hides the entries of other shards
+   */
+  void step(Transaction.Cause cause, int version, Calls.Steps steps, UnaryOperator<Store> own)
+      throws Exception {
     Instant time = cause.time();
-    if (steps.read(stored -> nextStep(stored, version)).map(time::isBefore).orElse(true)) {
+    if (steps
+        .read(stored -> nextStep(own.apply(stored), version))
+        .map(time::isBefore)
+        .orElse(true)) {
       return;
     }
     Optional<Job> alone =
         steps.read(stored -> all.stream().filter(job -> job.excludesOthers(stored)).findFirst());
     for (Job job : alone.map(List::of).orElse(all)) {
-      if (steps.read(stored -> job.canStep(stored, version, cause.format()))) {
+      if (steps.read(stored -> job.canStep(own.apply(stored), version, cause.format()))) {
         steps.change(stored -> {
-          Transaction transaction = new Transaction(stored, version, cause);
+          Transaction transaction = new Transaction(own.apply(stored), version, cause);
           job.step(transaction);
           long next = time.toEpochMilli() + PAUSE_MILLIS;
           var _ = stored.replace(Layout.NEXT_STEP, Longs.toByteArray(next));

@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
  * 'w' number key             nothing; marks an entry that was written after that deletion
  * 'y'                        the {@link DeletedRanges.Progress}
  * 'f'                        the {@link Filling.Progress}
+ * 'k'                        the progress of the {@link Inheritance}
  * 'p'                        the time of the next step of the {@link Jobs}
  * 'v'                        the {@link RestoreLock}
  * 'v' 1                      the id and the time of the last restore that was decided
@@ -53,6 +54,7 @@ final class Layout {
   static final byte[] DELETED_END = {DELETED + 1};
   static final byte[] DELETION = {'y'};
   static final byte[] FILLING = {'f'};
+  static final byte[] INHERITANCE = {'k'};
   static final byte[] NEXT_STEP = {'p'};
   static final byte[] RESTORE = {'v'};
   static final byte[] LAST_RESTORE = {'v', 1};
@@ -104,6 +106,7 @@ final class Layout {
         || (key.length > 1 && isInDigest(key))
         || Arrays.equals(key, DELETION)
         || Arrays.equals(key, FILLING)
+        || Arrays.equals(key, INHERITANCE)
         || Arrays.equals(key, NEXT_STEP)
         || (key.length > 0 && (key[0] == RESTORE[0] || key[0] == STAGED[0] || key[0] == SAVED[0]))
         || Arrays.equals(key, IMPORTED_TYPES);

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -26,6 +27,9 @@ final class MemoryStore implements Store, Calls.Steps, Checkpoint {
   private EntryTree tree = new EntryTree();
   private Digest digest = new Digest();
 
+  /** The heap of all entries. Thread: any for reading. */
+  private final AtomicLong heapBytes = new AtomicLong();
+
   /** The last change of the running call; null if there is none. */
   private @Nullable Undo undo;
 
@@ -39,7 +43,7 @@ final class MemoryStore implements Store, Calls.Steps, Checkpoint {
       return call.apply(this);
     } catch (RuntimeException failure) {
       for (Undo change = undo; change != null; change = change.earlier()) {
-        var _ = tree.replace(change.key(), change.value());
+        var _ = put(change.key(), change.value());
       }
       throw failure;
     } finally {
@@ -74,7 +78,7 @@ final class MemoryStore implements Store, Calls.Steps, Checkpoint {
 
   @Override
   public byte @Nullable [] replace(byte[] key, byte @Nullable [] value) {
-    byte[] former = tree.replace(key, value);
+    byte[] former = put(key, value);
     undo = new Undo(key, former, undo);
     return former;
   }
@@ -87,6 +91,20 @@ final class MemoryStore implements Store, Calls.Steps, Checkpoint {
   @Override
   public void addToDigest(Digest changes) {
     digest.add(changes);
+  }
+
+  private byte @Nullable [] put(byte[] key, byte @Nullable [] value) {
+    byte[] former = tree.replace(key, value);
+    heapBytes.setOpaque(heapBytes.getPlain() + heapOf(key, value) - heapOf(key, former));
+    return former;
+  }
+
+  private static long heapOf(byte[] key, byte @Nullable [] value) {
+    return value == null ? 0 : (long) ENTRY_BYTES + key.length + value.length;
+  }
+
+  long heapBytes() {
+    return heapBytes.get();
   }
 
   byte[] digest() {
@@ -116,15 +134,14 @@ final class MemoryStore implements Store, Calls.Steps, Checkpoint {
   @Override
   public void restore(long instance, Path directory) throws IOException {
     tree = new EntryTree(); // The heap need not hold both states.
-    digest = EntryFile.read(directory, entry -> tree.replace(entry.key(), entry.value()));
+    heapBytes.set(0);
+    digest = EntryFile.read(directory, entry -> put(entry.key(), entry.value()));
   }
 
   @Override
   public long heapBytesOf(Path directory, long fileBytes) throws IOException {
     LongAdder bytes = new LongAdder();
-    var _ =
-        EntryFile.read(
-            directory, entry -> bytes.add(ENTRY_BYTES + entry.key().length + entry.value().length));
+    var _ = EntryFile.read(directory, entry -> bytes.add(heapOf(entry.key(), entry.value())));
     return bytes.sum();
   }
 

@@ -9,6 +9,7 @@ import io.github.skywalker.api.FiredTimers;
 import io.github.skywalker.api.HistorySource;
 import io.github.skywalker.api.MachineTypes;
 import io.github.skywalker.api.MessageReply;
+import io.github.skywalker.api.Splitting;
 import io.github.skywalker.api.records.Command;
 import io.github.skywalker.api.records.Query;
 import io.github.skywalker.api.records.Result;
@@ -164,6 +165,11 @@ public final class RocksTableMachine extends RocksMachine<Command<?>, Query<?>, 
   @Override
   public Optional<HistorySource> historySource() {
     return machine.historySource();
+  }
+
+  @Override
+  public Optional<Splitting> splitting() {
+    return machine.splitting();
   }
 
   @Override

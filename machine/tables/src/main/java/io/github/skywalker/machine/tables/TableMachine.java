@@ -11,6 +11,7 @@ import io.github.skywalker.api.HistorySource;
 import io.github.skywalker.api.MachineTypes;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.Shard;
+import io.github.skywalker.api.Splitting;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.records.Command;
@@ -258,6 +259,11 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
   @Override
   public final Optional<HistorySource> historySource() {
     return calls.notes.sourceIn(calls.groupVersion);
+  }
+
+  @Override
+  public final Optional<Splitting> splitting() {
+    return Optional.of(declared.inheritance.splitting(memory::heapBytes));
   }
 
   @Override

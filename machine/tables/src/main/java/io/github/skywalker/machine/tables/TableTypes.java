@@ -23,7 +23,7 @@ abstract class TableTypes implements MachineTypes, StoredEntries, Restore.Reads 
 
   @Override
   public void scan(byte[] from, byte[] to, BiPredicate<byte[], byte[]> reader) {
-    var _ = read(store -> scan(store, from, to, reader));
+    var _ = read(store -> scan(rows.calls().own(store), from, to, reader));
   }
 
   /** Passes on the entries that a query would see. Returns whether the reader has taken all. */

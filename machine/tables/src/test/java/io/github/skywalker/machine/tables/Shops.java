@@ -122,7 +122,10 @@ final class Shops implements AutoCloseable {
                 groupOptions)
             : group -> groupOptions.accept(group.machine(release::get));
     cluster.managedOptions =
-        managed -> cluster.witnesses.contains(place) ? managed : managed.groupType(NAME, type);
+        managed ->
+            cluster.witnesses.contains(place)
+                ? managed
+                : managed.groupType(NAME, type).clientsMaySubscribe(true);
     return cluster.start(place);
   }
 

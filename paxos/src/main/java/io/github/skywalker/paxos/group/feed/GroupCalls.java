@@ -12,6 +12,7 @@ import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.MachineFeed;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.network.feed.FeedCodec;
+import io.github.skywalker.network.requests.ShardSplitException;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.reads.DeferredRead;
 import io.github.skywalker.proto.ConsumerPosition;
@@ -141,8 +142,16 @@ public final class GroupCalls {
       if (!group.applier().machines().feed().isActive()) {
         throw notActive(group);
       }
-      return function.get();
+      return unlessSealed(function);
     };
+  }
+
+  /** A sealed shard ignores the steps of its consumers, and has old events. Rule Z6. */
+  private <T> T unlessSealed(Supplier<T> function) {
+    if (feed.split().isSealed()) {
+      throw new ShardSplitException();
+    }
+    return function.get();
   }
 
   /** Returns the failure of a call to a feed that does not exist yet. */
@@ -177,6 +186,9 @@ public final class GroupCalls {
             .setName(checkName(name))
             .setHistory(history)
             .setOwner(call.getOwner());
+    if (call.hasKeyHash() && group.finalizedFormat() >= FORMAT_WITH_CLAIMS) {
+      row.setKeyHash(call.getKeyHash());
+    }
     return call.getClaim().getSubscriber() != 0 && group.finalizedFormat() >= FORMAT_WITH_CLAIMS
         ? row.setClaim(call.getClaim())
         : row;
@@ -291,7 +303,8 @@ public final class GroupCalls {
   private CompletableFuture<FeedAnswer> change(FeedStep.Builder step, Supplier<FeedAnswer> answer) {
     // Before that version, a member may have a library that does not know the entry.
     return machine.isActiveIn(group.view().versions())
-        ? propose(group, Entry.TOMBSTONE, List.of(step.build())).thenApply(executed -> answer.get())
+        ? propose(group, Entry.TOMBSTONE, List.of(step.build()))
+            .thenApply(executed -> unlessSealed(answer))
         : CompletableFuture.failedFuture(notActive(group));
   }
 

@@ -121,7 +121,11 @@ final class WatchLine {
   }
 
   void groupsChanged() {
-    watches.values().stream().filter(watch -> watch.wanted.hasAdditions()).forEach(Watch::run);
+    watches.values().stream()
+        .filter(watch ->
+            watch.wanted.hasAdditions()
+                || (watch.replica != null && watch.replica.applier().feed().split().isSealed()))
+        .forEach(Watch::run);
   }
 
   void end() {
@@ -281,7 +285,9 @@ final class WatchLine {
       if (place.refusal() != null) {
         return result(Result.Kind.REFUSED, place.refusal()).setIsDenial(true);
       } else if (place.isGone()) {
-        return result(Result.Kind.NO_GROUP, "the group was deleted");
+        return place.isSplit()
+            ? result(Result.Kind.SPLIT, "the shard was split")
+            : result(Result.Kind.NO_GROUP, "the group was deleted");
       }
       Group group = place.replica();
       Result.Builder result =

@@ -15,9 +15,26 @@ public interface WatchedGroups {
    * @param isGone whether the group no longer exists
    * @param better a node that serves it better; null if none is known
    * @param refusal the reason why the subscriber may not follow the group; null if it may
+   * @param isSplit whether the children of the group continue its feed
    */
   record Place(
-      @Nullable Group replica, boolean isGone, @Nullable Member better, @Nullable String refusal) {
+      @Nullable Group replica,
+      boolean isGone,
+      @Nullable Member better,
+      @Nullable String refusal,
+      boolean isSplit) {
+
+    /** The place of a watch at a shard that its children have replaced. */
+    public static final Place SPLIT = new Place(null, true, null, null, true);
+
+    /** Creates the place of a watch at a group that is not split. */
+    Place(
+        @Nullable Group replica,
+        boolean isGone,
+        @Nullable Member better,
+        @Nullable String refusal) {
+      this(replica, isGone, better, refusal, false);
+    }
 
     /** Creates the place of a watch that is allowed. */
     public Place(@Nullable Group replica, boolean isGone, @Nullable Member better) {

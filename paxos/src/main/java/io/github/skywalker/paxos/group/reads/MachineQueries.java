@@ -8,6 +8,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Captures;
 import io.github.skywalker.machine.RequestMeter;
+import io.github.skywalker.network.requests.ShardSplitException;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.util.ExceptionText;
@@ -34,6 +35,9 @@ record MachineQueries(GroupContext context, Applier applier) {
 
   /** Thread: apply loop. */
   private DeferredRead<byte[]> ask(QueryMachine machine, byte[] question) {
+    if (applier.feed().split().isSealed()) { // The children may have later writes. Rule Z3.
+      throw new ShardSplitException();
+    }
     Optional<CapturedQuery> captured = call(() -> applier.captures().query(machine, question));
     if (captured.isEmpty()) {
       return new DeferredRead<>(

@@ -18,6 +18,9 @@ public interface CatalogFacts {
     return "";
   }
 
+  /** Called when a replica has reached the seal of its shard, so that its children can begin. */
+  default void onSealed(int group) {}
+
   /** Returns the named consumers of a group and of its type. Rule O10. */
   default List<String> consumersOf(int group) {
     return List.of();

@@ -21,6 +21,7 @@ import io.github.skywalker.proto.RecoverGroup;
 import io.github.skywalker.proto.Recovery;
 import io.github.skywalker.proto.ReplicaFailure;
 import io.github.skywalker.proto.SizeReport;
+import io.github.skywalker.proto.SplitStage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -71,6 +72,9 @@ public final class CatalogCommands {
       case COPIED -> copied(command.getCopied());
       case CONSUMER -> state.consumers().execute(command.getConsumer());
       case MACHINES -> machines(command.getMachines());
+      case SPLIT -> new SplitCommands(state).order(command.getSplit());
+      case SEALED -> new SplitCommands(state).sealed(command.getSealed());
+      case RETIRE -> new SplitCommands(state).retire(command.getRetire());
       // A command of a later version must not take effect on some nodes only.
       case COMMAND_NOT_SET ->
           throw new IllegalStateException(
@@ -222,6 +226,10 @@ public final class CatalogCommands {
 
   /** Creates all missing groups, or none. */
   private CatalogResult create(CreateGroup asked) {
+    Optional<CatalogGroup> successor = new SplitCommands(state).successorOf(asked);
+    if (successor.isPresent()) {
+      return done(successor.get());
+    }
     List<String> names = ShardNames.groupsOf(state, asked);
     CatalogResult result = check(asked, names);
     if (!result.getRefusal().isEmpty()) {
@@ -401,6 +409,11 @@ public final class CatalogCommands {
     if (lost == null || lost.getId() == Catalog.GROUP) {
       return refusal(
           Status.INVALID_NODE, "the cluster has no group with the id " + asked.getGroup());
+    }
+    if (lost.getSplit() == SplitStage.REPLACED) { // A copy from before the seal would serve again.
+      return refusal(
+          Status.CONFLICT,
+          "the shard \"" + lost.getName() + "\" was split. Recover its children, and delete it");
     }
     if (asked.hasSource() && !lost.getFormerList().contains(asked.getSource())) {
       return refusal(

@@ -77,7 +77,12 @@ public final class CatalogConsumers {
 
   /** Returns a number that is never 0, and changes with each restore and recovery of a group. */
   public long historyOf(CatalogGroup group) {
-    return (restores + 1L) << Integer.SIZE | group.getId();
+    return historyOf(group.getId());
+  }
+
+  /** See {@link #historyOf(CatalogGroup)}. */
+  public long historyOf(int group) {
+    return (restores + 1L) << Integer.SIZE | group;
   }
 
   /** Whether the cluster may have had groups and consumers of which the catalog has no trace. */
@@ -162,6 +167,7 @@ public final class CatalogConsumers {
 
   private void list(CatalogGroup group, String name) {
     if (group.getId() != Catalog.GROUP
+        && CatalogState.serves(group)
         && group.getConsumersCount() < GroupFeed.MAX_CONSUMERS
         && !group.getConsumersList().contains(name)) {
       state.put(group.toBuilder().addConsumers(name).build());

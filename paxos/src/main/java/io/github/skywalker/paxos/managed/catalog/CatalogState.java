@@ -1,8 +1,12 @@
 package io.github.skywalker.paxos.managed.catalog;
 
+import com.google.common.collect.BiMap;
 import com.google.common.collect.Collections2;
+import com.google.common.collect.HashBiMap;
+import com.google.common.collect.Maps;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.paxos.managed.placement.WitnessBounds;
 import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
 import io.github.skywalker.proto.CatalogGroup;
@@ -12,6 +16,7 @@ import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.KeptReplica;
 import io.github.skywalker.proto.MessageHold;
 import io.github.skywalker.proto.PlacedNode;
+import io.github.skywalker.proto.SplitStage;
 import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
@@ -28,6 +33,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -68,6 +74,12 @@ public final class CatalogState {
 
   /** For each name of shards, their groups. Rule G28. */
   private final Map<String, Set<Integer>> groupsOfShards = new ConcurrentHashMap<>();
+
+  /** The ids and names of the shards that were split, while their name has shards. Rule Z3. */
+  private final BiMap<Integer, String> ancestors = Maps.synchronizedBiMap(HashBiMap.create());
+
+  /** The number of rows whose shards are replaced. */
+  private final AtomicInteger replaced = new AtomicInteger();
 
   private final Map<Long, MessageHold> messageHolds = new ConcurrentSkipListMap<>();
 
@@ -286,6 +298,36 @@ public final class CatalogState {
         .filter(Objects::nonNull);
   }
 
+  /** Like {@link #shardsOf}, without the shards that their children have replaced. */
+  public Stream<CatalogGroup> servingShardsOf(String name) {
+    return shardsOf(name).filter(CatalogState::serves);
+  }
+
+  /** Whether a group is no shard that its children have replaced. */
+  public static boolean serves(CatalogGroup row) {
+    return row.getSplit() != SplitStage.REPLACED;
+  }
+
+  /**
+   * Whether the children of a shard have replaced it. It may be deleted. Commands must not call
+   * this.
+   */
+  public boolean isSplit(int id) {
+    CatalogGroup row = group(id);
+    return row != null ? !serves(row) : ancestors.containsKey(id);
+  }
+
+  /** See {@link #isSplit(int)}. */
+  public boolean isSplit(String name) {
+    CatalogGroup row = group(name);
+    return row != null ? !serves(row) : ancestors.containsValue(name);
+  }
+
+  /** Like {@link #removals}, and a shard counts as soon as its children have replaced it. */
+  public long endings() {
+    return removals() + replaced.get();
+  }
+
   /** Returns the group with a name, or else the groups of the shards with that name. */
   public List<CatalogGroup> groupOrShards(String name) {
     CatalogGroup group = group(name);
@@ -294,7 +336,7 @@ public final class CatalogState {
 
   /** See {@link Catalog#namesOf}. */
   public List<String> namesOf(String type) {
-    return groupsOf(type).map(CatalogGroup::getName).sorted().toList();
+    return groupsOf(type).filter(CatalogState::serves).map(CatalogGroup::getName).sorted().toList();
   }
 
   public Set<Integer> own() {
@@ -364,6 +406,8 @@ public final class CatalogState {
     unpublished.add(id);
     countBytes(group, 1);
     countBytes(before, -1);
+    replaced.addAndGet((serves(group) ? 0 : 1) - (before == null || serves(before) ? 0 : 1));
+    group.getAncestorsList().forEach(each -> ancestors.forcePut(each.getId(), each.getName()));
     if (before == null) {
       groupsByType.computeIfAbsent(group.getType(), type -> ConcurrentHashMap.newKeySet()).add(id);
       ShardNames.shardOf(group)
@@ -421,6 +465,13 @@ public final class CatalogState {
                 shard.name(),
                 (name, same) -> same.remove(group.getId()) && same.isEmpty() ? null : same));
     own.remove(group.getId());
+    replaced.addAndGet(serves(group) ? 0 : -1);
+    ShardNames.shardOf(group)
+        .filter(shard -> !groupsOfShards.containsKey(shard.name()))
+        .ifPresent(last ->
+            ancestors
+                .values()
+                .removeIf(name -> Shard.ofGroup(name).orElseThrow().name().equals(last.name())));
   }
 
   /** Whether a node should have a replica of a group. */

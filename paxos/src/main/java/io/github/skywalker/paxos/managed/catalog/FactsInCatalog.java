@@ -6,10 +6,16 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.TypeMachines;
 import java.util.List;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the questions of groups from this node's copy of the catalog. Thread: any. */
-public record FactsInCatalog(ClusterView view) implements CatalogFacts {
+public record FactsInCatalog(ClusterView view, IntConsumer sealed) implements CatalogFacts {
+
+  @Override
+  public void onSealed(int group) {
+    sealed.accept(group);
+  }
 
   @Override
   public List<String> consumersOf(int group) {

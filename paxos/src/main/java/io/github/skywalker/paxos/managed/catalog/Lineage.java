@@ -58,7 +58,11 @@ public final class Lineage {
   public static long inheritedUpTo(CatalogGroup row) {
     return row.hasRecoveredFrom() && row.getRecoveriesCount() > 0
         ? Iterables.getLast(row.getRecoveriesList()).getUpTo()
-        : Math.max(row.getRestoredUpTo(), row.hasFirstState() ? 1 : 0);
+        : Math.max(row.getRestoredUpTo(), row.hasFirstState() ? firstInstance(row) : 0);
+  }
+
+  private static long firstInstance(CatalogGroup row) {
+    return row.getAncestorsCount() == 0 ? 1 : row.getAncestorsList().getLast().getSealedAt();
   }
 
   /** Returns the present id for each id that a group of a catalog has had. */
@@ -88,6 +92,8 @@ public final class Lineage {
         .setReplicas(former.getReplicas())
         .setPreferredZone(former.getPreferredZone())
         .setPurpose(former.getPurpose())
+        .setSplit(former.getSplit())
+        .addAllAncestors(former.getAncestorsList())
         .addAllConsumers(former.getConsumersList())
         .addAllEarlierConsumers(former.getConsumersList())
         .addAllRecoveries(former.getRecoveriesList());

@@ -4,6 +4,7 @@ import io.github.skywalker.api.Shard;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CreateGroup;
 import io.github.skywalker.proto.Purpose;
+import io.github.skywalker.proto.SplitStage;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +17,14 @@ public final class ShardNames {
   private ShardNames() {}
 
   /**
-   * Returns the numbers that the shards with a name have. Groups from before format 7 may have
-   * several.
+   * Returns the numbers that the shards with a name have; during a split, the former one. Groups
+   * from before format 7 may have several.
    */
   public static List<Integer> countsOf(CatalogState state, String name) {
-    return state
-        .shardsOf(name)
+    List<CatalogGroup> rows = state.servingShardsOf(name).toList();
+    boolean isSplitting = rows.stream().anyMatch(row -> row.getSplit() == SplitStage.ORDERED);
+    return rows.stream()
+        .filter(row -> !isSplitting || row.getSplit() == SplitStage.ORDERED)
         .map(row -> Shard.ofGroup(row.getName()).orElseThrow().count())
         .distinct()
         .toList();
@@ -41,6 +44,14 @@ public final class ShardNames {
   /** Returns the shard that a group is; empty for an ordinary group. */
   public static Optional<Shard> shardOf(CatalogGroup group) {
     return isSingle(group) ? Optional.empty() : Shard.ofGroup(group.getName());
+  }
+
+  /** Whether a shard was split, and deleted when all its senders had their results. Rule Z5. */
+  public static boolean isSettled(CatalogState state, int id, String group) {
+    return Shard.ofGroup(group).stream()
+        .flatMap(shard -> state.shardsOf(shard.name()))
+        .flatMap(row -> row.getAncestorsList().stream())
+        .anyMatch(ancestor -> ancestor.getId() == id && ancestor.getIsSettled());
   }
 
   private static boolean isSingle(@Nullable CatalogGroup group) {
@@ -96,7 +107,7 @@ public final class ShardNames {
                 + name
                 + "\", and not "
                 + asked
-                + ". Their number cannot be changed: use that number, or another name");
+                + ". Use that number or another name, or run: skywalker split-shards NAME");
   }
 
   /** Returns the sentence for a name that no group has. It may be the name of shards. */

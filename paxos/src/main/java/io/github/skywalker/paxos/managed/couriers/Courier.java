@@ -12,8 +12,10 @@ import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.feed.GroupCalls;
 import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
+import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Lineage;
+import io.github.skywalker.paxos.managed.catalog.ShardNames;
 import io.github.skywalker.paxos.managed.messages.MessageCalls;
 import io.github.skywalker.paxos.managed.messages.MessageReceiver;
 import io.github.skywalker.paxos.managed.requests.ClientRights;
@@ -66,6 +68,9 @@ final class Courier {
 
   /** The size of the results that the target keeps. */
   private int keptBytes;
+
+  /** Whether a shard that is split has learned that it need keep no result. Rule Z5. */
+  private volatile boolean hasReleasedTarget;
 
   Courier(
       ClusterView view,
@@ -127,7 +132,9 @@ final class Courier {
       return followRecovery(own, sent, present.getId());
     }
     if (isDeleted) {
-      return unbind(sent.getBound());
+      return ShardNames.isSettled(view.catalog(), sent.getBound(), target)
+          ? leaveSplitShard(sent)
+          : unbind(sent.getBound());
     }
     if (sent.getWaitingCount() > 0) {
       return deliver(own, sent);
@@ -136,7 +143,18 @@ final class Courier {
       keptBytes = 0;
       return confirm(own, sent, sent.getBound());
     }
-    return null;
+    // The binding stays until the next message, so that its numbers do not begin again there.
+    return view.catalog().isSplit(sent.getBound()) && !hasReleasedTarget
+        ? confirm(own, sent, sent.getBound()).thenRun(() -> hasReleasedTarget = true)
+        : null;
+  }
+
+  /**
+   * Ends the binding to a shard that has executed none of the waiting messages, and never will.
+   * Rule Z4.
+   */
+  private CompletableFuture<Void> leaveSplitShard(SentMessages sent) {
+    return bind(FeedStep.Bind.newBuilder().setFrom(sent.getBound()).setOfferedUpTo(0));
   }
 
   private CompletableFuture<?> findTarget(CatalogGroup own, SentMessages sent) {
@@ -144,23 +162,28 @@ final class Courier {
     if (abandoned > 0) {
       return answerWithoutGroup(sent, (int) abandoned, Outcome.NO_GROUP);
     }
-    if (view.catalog().group(target) == null
-        && sent.getWaitingList().stream().anyMatch(WaitingMessage::hasKey)) {
+    if (rowOfTarget() == null && sent.getWaitingList().stream().anyMatch(WaitingMessage::hasKey)) {
       return catalog.catchUp().thenCompose(current -> forward(sent));
     }
     if (!allowsFirst(own, sent)) {
       return answerWithoutGroup(sent, likeFirst(sent).size(), Outcome.NOT_EXECUTED);
     }
-    CatalogGroup known = view.catalog().group(target);
+    CatalogGroup known = rowOfTarget();
     if (known != null) {
       return bind(FeedStep.Bind.newBuilder().setTo(known.getId()));
     }
     return catalog
         .catchUp()
         .thenCompose(current ->
-            view.catalog().group(target) != null
+            rowOfTarget() != null
                 ? CompletableFuture.completedFuture(null)
                 : answerWithoutGroup(sent, sent.getWaitingCount(), Outcome.NO_GROUP));
+  }
+
+  /** Returns null also for a shard that its children have replaced. */
+  private @Nullable CatalogGroup rowOfTarget() {
+    CatalogGroup row = view.catalog().group(target);
+    return row != null && CatalogState.serves(row) ? row : null;
   }
 
   /** A message for a key of the sender's own shards counts as one to the sender. Rule O16. */
@@ -180,7 +203,7 @@ final class Courier {
 
   /** The policy is asked later, with the name of each shard. Rule O20. */
   private CompletableFuture<Void> forward(SentMessages sent) {
-    if (view.catalog().group(target) != null) {
+    if (rowOfTarget() != null) {
       return CompletableFuture.completedFuture(null);
     }
     FeedStep.Forward step = Forwarding.of(view.catalog(), target).orElse(null);
@@ -238,6 +261,11 @@ final class Courier {
     return calls
         .deliver(sent.getBound(), batch)
         .thenCompose(results -> {
+          if (results.getIsSealed()
+              && results.getResultsCount() == 0
+              && view.catalog().isSplit(sent.getBound())) {
+            return confirm(own, sent, sent.getBound()).thenCompose(told -> leaveSplitShard(sent));
+          }
           keptBytes =
               results.getSerializedSize() + RESULT_OVERHEAD_BYTES * results.getResultsCount();
           return answer(sent, sender, results);

@@ -50,7 +50,7 @@ public final class Couriers {
 
   private final WorkList due;
 
-  /** The number of groups that were deleted or recovered. Thread: management loop. */
+  /** The number of groups that were deleted, recovered or split. Thread: management loop. */
   private long removals;
 
   public Couriers(
@@ -72,7 +72,7 @@ public final class Couriers {
    * loop.
    */
   public void check() {
-    long present = view.catalog().removals();
+    long present = view.catalog().endings();
     if (present != removals) {
       removals = present;
       senders.keySet().forEach(due::changed);

@@ -1,15 +1,18 @@
 package io.github.skywalker.paxos.managed.messages;
 
 import io.github.skywalker.paxos.managed.catalog.CatalogImages;
+import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.Lineage;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.StepCause;
 import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
@@ -31,6 +34,9 @@ public final class LogCut {
   /** The present id for each id that a group of the catalog has had. */
   private final Map<Integer, Integer> present;
 
+  /** The shards that their children have replaced. A binding to them may have ended. */
+  private final Set<Integer> replaced = new HashSet<>();
+
   /** By the group of the cause. */
   private final Map<Integer, Queue<Dependency>> dependents = new TreeMap<>();
 
@@ -43,6 +49,9 @@ public final class LogCut {
     this.isNewerThanCatalog =
         CatalogImages.staticGroups(catalog).or(id -> id >= catalog.getNextGroup());
     this.present = Lineage.presentIds(catalog);
+    catalog.getGroupsList().stream()
+        .filter(row -> !CatalogState.serves(row))
+        .forEach(row -> replaced.add(row.getId()));
   }
 
   /** Adds a step in the log of a group. */
@@ -66,7 +75,7 @@ public final class LogCut {
     } else if (step.hasBind()) {
       return bind.hasTo()
           ? isNewerThanCatalog.test(bind.getTo())
-          : present.containsKey(bind.getFrom());
+          : present.containsKey(bind.getFrom()) && !replaced.contains(bind.getFrom());
     }
     return step.getCause().getInstance() > 0 && isNewerThanCatalog.test(step.getCause().getGroup());
   }

@@ -82,6 +82,7 @@ public record MessageReceiver(Group group) {
   private MessageAnswer resultsOf(MessageCall.Delivery delivery) {
     try {
       return MessageAnswer.newBuilder()
+          .setIsSealed(group.applier().feed().split().isSealed()) // Read before the results.
           .addAllResults(
               group
                   .applier()

@@ -13,6 +13,7 @@ import io.github.skywalker.network.requests.CallRequest;
 import io.github.skywalker.network.requests.NodeInfoCodec;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.network.requests.ShardSplitException;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.reads.DeferredRead;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
@@ -143,7 +144,7 @@ final class CallRequests {
   /**
    * A {@link MessageCall} has the kind of the calls to feeds, and another number of its only field.
    */
-  private static boolean concernsMessages(GroupRequest call) {
+  static boolean concernsMessages(GroupRequest call) {
     int field =
         call.getValue().isEmpty() ? 0 : WireFormat.getTagFieldNumber(call.getValue().byteAt(0));
     return field == MessageCall.DELIVER_FIELD_NUMBER || field == MessageCall.TABLES_FIELD_NUMBER;
@@ -215,14 +216,16 @@ final class CallRequests {
       @Nullable Throwable thrown) {
     Throwable failure =
         thrown instanceof CompletionException ? requireNonNull(thrown.getCause()) : thrown;
-    if (failure == null) {
-      answerQuery(to, request, row, group, requireNonNull(found));
-    } else if (failure instanceof NodeException why && why.status() != Status.CONFLICT) {
-      to.reply(targets.retry(request.message(), row, String.valueOf(why.getMessage())));
-    } else {
-      String text =
-          failure instanceof Error ? failure.toString() : ExceptionText.rawMessage(failure);
-      to.reply(Replies.refusal(request.message(), Status.CONFLICT, text));
+    switch (failure) {
+      case null -> answerQuery(to, request, row, group, requireNonNull(found));
+      case ShardSplitException _ -> to.reply(targets.sealed(request.message(), row));
+      case NodeException why when why.status() != Status.CONFLICT ->
+          to.reply(targets.retry(request.message(), row, String.valueOf(why.getMessage())));
+      default -> {
+        String text =
+            failure instanceof Error ? failure.toString() : ExceptionText.rawMessage(failure);
+        to.reply(Replies.refusal(request.message(), Status.CONFLICT, text));
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClientPolicy.Action;
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.CallRequest;
 import io.github.skywalker.network.requests.Requester;
@@ -15,6 +16,7 @@ import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.ShardNames;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.Ancestor;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.FeedAnswer;
@@ -22,9 +24,11 @@ import io.github.skywalker.proto.FeedCall;
 import io.github.skywalker.proto.FeedPoll;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Member;
+import io.github.skywalker.proto.SplitState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +91,13 @@ public final class FeedRequests implements WatchedGroups {
     }
     return consumers
         .serve(call, row, group)
-        .thenApply(answer -> answer.toBuilder().setGroup(listed(row)).build().toByteArray());
+        .thenApply(answer -> {
+          FeedAnswer.Builder whole = answer.toBuilder().setGroup(listed(row));
+          SplitState split = group.applier().feed().split().state();
+          return (split.hasOrigin() ? whole.setOrigin(split.getOrigin()) : whole)
+              .build()
+              .toByteArray();
+        });
   }
 
   /** Only a subscription asks for the groups of one type. */
@@ -99,7 +109,7 @@ public final class FeedRequests implements WatchedGroups {
         .filter(row ->
             row.getId() != Catalog.GROUP
                 && (wanted.getType().isEmpty() || wanted.getType().equals(row.getType())))
-        .filter(row -> rights.allow(from, action, row))
+        .filter(row -> CatalogState.serves(row) && rights.allow(from, action, row))
         .limit(PAGE_GROUPS)
         .forEach(row -> page.addGroups(listed(row)));
     return page.build();
@@ -110,6 +120,7 @@ public final class FeedRequests implements WatchedGroups {
         .setId(row.getId())
         .setName(row.getName())
         .setType(row.getType())
+        .addAllAncestors(row.getAncestorsList().stream().map(Ancestor::getName).toList())
         .build();
   }
 
@@ -154,6 +165,9 @@ public final class FeedRequests implements WatchedGroups {
       return from instanceof LocalRequester
           ? Place.ofStatic(view.local(id))
           : new Place(null, false, null);
+    }
+    if (state.isSplit(id)) {
+      return Place.SPLIT;
     }
     boolean isDeleted = state.isDeleted(id); // Read first, since a recovery adds its group first.
     CatalogGroup row = state.successor(id, watch.getName());
@@ -205,6 +219,14 @@ public final class FeedRequests implements WatchedGroups {
               + counts
               + ". Use another name");
     }
-    return FeedAnswer.newBuilder().setShards(counts.isEmpty() ? 0 : counts.get(0)).build();
+    int count = counts.isEmpty() ? 0 : counts.get(0);
+    return FeedAnswer.newBuilder()
+        .setShards(count)
+        .addAllSplitShards(
+            IntStream.range(0, count)
+                .filter(index -> view.catalog().isSplit(new Shard(name, index, count).group()))
+                .boxed()
+                .toList())
+        .build();
   }
 }

@@ -77,6 +77,11 @@ final class GroupsInCatalog implements KnownGroups {
   }
 
   @Override
+  public boolean isSplit(GroupKey group) {
+    return RequestTargets.isSplit(view, group);
+  }
+
+  @Override
   public @Nullable GroupOptions optionsOf(int id) {
     Group own = view.local(id);
     return own == null ? null : own.options();

@@ -128,7 +128,7 @@ record ProposalRequests(
       long since,
       Consumer<GroupReply> refused) {
     if (result.output() instanceof RunResults results) {
-      send(to, request, group, results.all(), result.detail(), since);
+      send(to, request, row, group, results.all(), result.detail(), since);
     } else if (result.output() instanceof SessionResult outcome
         && outcome.kind() == SessionResult.Kind.CONFLICT
         && !request.values().isEmpty()) {
@@ -138,6 +138,7 @@ record ProposalRequests(
       send(
           to,
           request,
+          row,
           group,
           Collections.nCopies(request.count(), outcome),
           result.detail(),
@@ -167,6 +168,7 @@ record ProposalRequests(
   private void send(
       Requester to,
       SessionRequest request,
+      CatalogGroup row,
       Group group,
       List<SessionResult> results,
       String detail,
@@ -175,6 +177,12 @@ record ProposalRequests(
     int next = 0;
     while (next < results.size()) {
       SessionResult first = results.get(next);
+      if (first.kind() == SessionResult.Kind.SEALED) {
+        request.divide().stream()
+            .skip(next)
+            .forEach(single -> to.reply(targets.sealed(single.message(), row)));
+        return;
+      }
       List<@Nullable Object> outputs = outputsOfOneReply(results, next, sender.maxOutputBytes());
       SessionReply reply =
           new SessionReply(
@@ -189,6 +197,7 @@ record ProposalRequests(
                 case EXECUTED -> detail;
                 case THROWN -> first.detail();
                 case EARLY -> "an earlier proposal is missing";
+                case HELD -> "the shard is being split";
                 default -> "";
               },
               isBusy,
@@ -207,7 +216,7 @@ record ProposalRequests(
       case UNKNOWN -> GroupReply.Kind.UNKNOWN;
       case FORGOTTEN -> GroupReply.Kind.FORGOTTEN;
       case EXPIRED -> GroupReply.Kind.EXPIRED;
-      case EARLY -> GroupReply.Kind.RETRY;
+      case EARLY, HELD, SEALED -> GroupReply.Kind.RETRY;
     };
   }
 

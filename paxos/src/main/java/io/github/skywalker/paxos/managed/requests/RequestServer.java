@@ -12,6 +12,7 @@ import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Runs;
 import io.github.skywalker.network.requests.SessionRequest;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.NewGroups;
 import io.github.skywalker.paxos.runtime.NodeResources;
@@ -122,6 +123,7 @@ public final class RequestServer {
     Group group = row == null ? null : view.local(row.getId());
     if (row == null
         || group == null
+        || !CatalogState.serves(row)
         || !view.serves(row.getId())
         || targets.isFutile(queries.consistency(), row, group)) {
       queries.divide().forEach(single -> serve(from, single.message(), refusal));
@@ -205,7 +207,9 @@ public final class RequestServer {
       return;
     }
     Group group = view.local(row.getId());
-    if (group == null || !view.serves(row.getId())) {
+    if (!CatalogState.serves(row) && !needsFormerShard(request)) {
+      from.reply(RequestTargets.split(request).build());
+    } else if (group == null || !view.serves(row.getId())) {
       refuse(from, targets.notServed(request, row, group), refusal);
     } else if (targets.isFutile(request.getConsistency(), row, group)) {
       String why =
@@ -222,6 +226,16 @@ public final class RequestServer {
         from.reply(Replies.refusal(request, Status.CONFLICT, "the request cannot be parsed"));
       }
     }
+  }
+
+  /** Whether only the shard itself knows if it has executed a request before its seal. */
+  private static boolean needsFormerShard(GroupRequest request) {
+    return switch (request.getKind()) {
+      case PROPOSE, PROPOSE_IN_VERSION, PROPOSE_RUN, CANCEL -> true;
+      default ->
+          request.getKind() == GroupRequest.Kind.FEED_CALL
+              && CallRequests.concernsMessages(request);
+    };
   }
 
   private static void refuse(Requester from, GroupReply reply, LastRefusal refusal) {

@@ -7,6 +7,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.network.requests.ShardSplitException;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.CatalogCommands;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
@@ -97,11 +98,40 @@ final class RequestTargets {
   /** A policy may hide shards from a client. Rule Q14. */
   private GroupReply noGroup(Requester from, GroupRequest request) {
     GroupKey group = GroupKey.of(request);
+    if (isSplit(view, group) && (group.hasId() || seesShardsOf(from, group.name()))) {
+      return split(request).build();
+    }
     String detail =
         rights.seeShards(from, view.catalog(), group.name())
             ? describeAbsent(view, group)
             : describeAbsent(group);
     return Replies.to(request, GroupReply.Kind.NO_GROUP).setDetail(detail).build();
+  }
+
+  private boolean seesShardsOf(Requester from, String shard) {
+    return rights.seeShards(from, view.catalog(), Shard.ofGroup(shard).orElseThrow().name());
+  }
+
+  static boolean isSplit(ClusterView view, GroupKey group) {
+    return group.hasId()
+        ? view.catalog().isSplit(group.id())
+        : view.catalog().isSplit(group.name());
+  }
+
+  static GroupReply.Builder split(GroupRequest request) {
+    return Replies.to(request, GroupReply.Kind.NO_GROUP)
+        .setIsSplit(true)
+        .setDetail(ShardSplitException.DETAIL);
+  }
+
+  /**
+   * Answers a request that a sealed shard has refused. Its sender waits until the children exist.
+   * Rule Z3.
+   */
+  GroupReply sealed(GroupRequest request, CatalogGroup row) {
+    return view.catalog().isSplit(row.getId())
+        ? split(request).setIsSealed(true).build()
+        : retry(request, row, "the shard is being split");
   }
 
   static String describeAbsent(ClusterView view, GroupKey group) {

@@ -251,7 +251,9 @@ public final class OperationRunner {
     while (true) {
       Report report =
           Waiting.during(request.operation().name(), err, () -> transport.call(request));
-      if (report.results().stream().anyMatch(row -> row.has("awaits"))) {
+      if (report.results().stream().anyMatch(row -> row.is("awaits", "shards"))) {
+        return SplitWait.untilDone(transport, request, report, progress);
+      } else if (report.results().stream().anyMatch(row -> row.has("awaits"))) {
         return MemberWait.untilDone(transport, request, report, progress);
       }
       if (joining == null || !report.has(Status.NOT_CAUGHT_UP)) {

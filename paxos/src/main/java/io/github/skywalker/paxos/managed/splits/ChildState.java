@@ -1,0 +1,73 @@
+package io.github.skywalker.paxos.managed.splits;
+
+import io.github.skywalker.api.Shard;
+import io.github.skywalker.machine.GroupImage;
+import io.github.skywalker.machine.feed.ShardSplit;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.checkpoint.LastValueMark;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.protocol.core.Event;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.FeedImage;
+import io.github.skywalker.storage.checkpoint.CheckpointManifest;
+import io.github.skywalker.storage.checkpoint.FeedDirectory;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.storage.checkpoint.SharedCheckpoint;
+import io.github.skywalker.storage.disk.Disk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
+
+/**
+ * Gives a new shard the state of its parent's replica on the same node, as if it had received it
+ * from another node. Rule Z2. Thread: the loop that writes the checkpoints of the child.
+ */
+record ChildState(ClusterView view, Disk disk, CatalogGroup row, Group child, Group parent) {
+
+  void install() {
+    if (!child.equals(view.local(child.id())) || !child.view().awaitsState()) {
+      return;
+    }
+    try {
+      GroupImage image = write();
+      child.groupLoop().post(new Event.Install(0, image, OptionalInt.empty()));
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
+  private GroupImage write() throws IOException {
+    GroupCheckpoints source = Objects.requireNonNull(parent.checkpoints());
+    CheckpointManifest whole = source.manifest(source.newest());
+    source.verify(whole, file -> file.name().equals(FeedDirectory.STATE));
+    FeedImage feed =
+        FeedDirectory.readState(disk, source.directoryOf(whole.instance()), FeedImage::parseFrom);
+    long sealedAt = row.getAncestorsList().getLast().getSealedAt();
+    if (feed.getSplit().getSealedAt() != sealedAt) {
+      throw new IOException("the checkpoint of its parent lacks the seal at instance " + sealedAt);
+    }
+    GroupImage image = GroupImage.ofChild(feed.getSplit(), child.view().founding());
+    GroupCheckpoints target = Objects.requireNonNull(child.checkpoints());
+    if (target.newest() == 0) {
+      List<CheckpointManifest.Item> files = new ArrayList<>(whole.files());
+      files.removeAll(LastValueMark.only(whole).files());
+      long before = view.catalog().consumers().historyOf(parent.id());
+      long after = view.catalog().consumers().historyOf(child.id());
+      FeedImage own =
+          ShardSplit.feedOfChild(
+              feed,
+              Shard.ofGroup(row.getName()).orElseThrow(),
+              history -> history == before ? after : history);
+      new SharedCheckpoint(
+              source, new CheckpointManifest(whole.group(), whole.instance(), whole.state(), files))
+          .writeTo(target, sealedAt, image.encode(), own.toByteArray());
+    }
+    if (!target.instances().contains(sealedAt)) {
+      throw new IOException("it has received a later checkpoint, and not loaded it yet");
+    }
+    return image;
+  }
+}
