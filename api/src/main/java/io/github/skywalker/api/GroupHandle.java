@@ -1,6 +1,7 @@
 package io.github.skywalker.api;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -107,6 +108,15 @@ public interface GroupHandle {
    * @param machineId 0 for the only machine
    */
   CompletableFuture<Integer> version(int machineId);
+
+  /**
+   * Asks for the {@linkplain MachineTypes#describe description of types} that the group has stored
+   * for its only machine, like a linearizable query. A client needs the right to query the group,
+   * to write to it, or to follow its feed.
+   *
+   * @return empty if the group has none. The future fails like that of {@link #version()}.
+   */
+  CompletableFuture<Optional<String>> describe();
 
   /**
    * Asks for the master of the group, with its attributes. The master itself answers, so the call

@@ -13,11 +13,12 @@ import java.util.concurrent.ThreadLocalRandom;
  * Identifies a request of a client over all its attempts: see {@link ProposeOptions#requestId}. A
  * client creates it before the first attempt, and sends the same one with each further attempt. For
  * a client that numbers its calls and sends no time, a server uses {@link #ofCaller(byte[], long)}.
+ * For one that sends only a unique text, it uses {@link #ofKey}.
  *
  * @param millis the time of the first attempt, in milliseconds since 1970; without {@link
- *     #hasTime}, a hash of the caller
+ *     #hasTime}, a hash of the caller or the key
  * @param random a random number, which tells apart the requests of one millisecond; without {@link
- *     #hasTime}, the number of the call
+ *     #hasTime}, the number of the call, or more of the hash of the key
  */
 public record RequestId(long millis, long random) implements Comparable<RequestId> {
 
@@ -26,6 +27,9 @@ public record RequestId(long millis, long random) implements Comparable<RequestI
 
   /** The bits above such a hash. As a time, they are 146 million years ahead. */
   private static final long CALLER_MARK = 2;
+
+  /** Like {@link #CALLER_MARK}, for the hash of a key. */
+  private static final long KEY_MARK = 1;
 
   /**
    * Checks the time.
@@ -69,9 +73,37 @@ public record RequestId(long millis, long random) implements Comparable<RequestI
     Checks.that(
         caller.length > 0,
         "The id of a caller must not be empty. If a caller has none, propose without a request id");
+    return new RequestId(marked(CALLER_MARK, hashOf(caller).getLong()), number);
+  }
+
+  /**
+   * Returns the id of a call that its caller has named with a unique key, such as the HTTP header
+   * {@code Idempotency-Key}. All processes compute the same id from the same key.
+   *
+   * <p>A group executes the call only once within 10 minutes. It forgets the key 10 to 20 minutes
+   * after the execution, and then executes a repetition like a new call. Until then, a repetition
+   * gets {@link Status#OK}, with the first output while the call is among the group's last 100,000
+   * requests with an id. Another command with the key gets {@link Status#CONFLICT}.
+   *
+   * <p>A group accepts 500,000 keys in 10 minutes. Further ones get {@link Status#OVERLOADED}, as
+   * do all keys until an upgrade from 0.8.0 is finalized.
+   *
+   * @param key the id contains 125 bits of its SHA-256
+   * @throws IllegalArgumentException if the key is empty
+   */
+  public static RequestId ofKey(String key) {
+    Checks.that(!key.isEmpty(), "The key of a request must not be empty");
+    ByteBuffer hash = hashOf(key.getBytes(StandardCharsets.UTF_8));
+    return new RequestId(marked(KEY_MARK, hash.getLong()), hash.getLong());
+  }
+
+  private static long marked(long mark, long hash) {
+    return mark << CALLER_BITS | hash >>> (Long.SIZE - CALLER_BITS);
+  }
+
+  private static ByteBuffer hashOf(byte[] bytes) {
     try {
-      long hash = ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(caller)).getLong();
-      return new RequestId(CALLER_MARK << CALLER_BITS | hash >>> (Long.SIZE - CALLER_BITS), number);
+      return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(bytes));
     } catch (NoSuchAlgorithmException impossible) {
       throw new AssertionError("Each JVM has SHA-256", impossible);
     }
@@ -89,9 +121,14 @@ public record RequestId(long millis, long random) implements Comparable<RequestI
     return ofCaller(bytes.array(), number);
   }
 
-  /** Whether {@link #millis} is a time. It is false for an id from {@code ofCaller}. */
+  /** Whether {@link #millis} is a time. It is false after {@code ofCaller} and {@code ofKey}. */
   public boolean hasTime() {
-    return millis >>> CALLER_BITS != CALLER_MARK;
+    return millis >>> CALLER_BITS != CALLER_MARK && !hasKey();
+  }
+
+  /** Whether the id comes from {@link #ofKey}. */
+  public boolean hasKey() {
+    return millis >>> CALLER_BITS == KEY_MARK;
   }
 
   /**

@@ -80,6 +80,9 @@ final class CallerIds {
 
   final IdleCallers idle;
 
+  /** The calls with a key in place of a caller. They share the clock and the turns. */
+  final RequestKeys keys;
+
   private final BooleanSupplier isFormat9;
 
   /** Advances with the time of the group, and does not go back with a reset. In milliseconds. */
@@ -93,6 +96,7 @@ final class CallerIds {
   CallerIds(RequestPages pages, BooleanSupplier isFormat9) {
     this.isFormat9 = isFormat9;
     this.idle = new IdleCallers(pages);
+    this.keys = new RequestKeys(pages);
     this.calls = new RequestRows(pages);
     this.callsById = new RequestRows(pages);
     this.callers = new RequestRows(pages);
@@ -113,7 +117,9 @@ final class CallerIds {
     if (time == lastTime) {
       return;
     }
+    long before = clock;
     clock += lastTime == 0 ? 0 : Math.max(0, time - lastTime);
+    keys.age(clock / RETENTION_MILLIS - before / RETENTION_MILLIS);
     lastTime = time;
     long oldest = clock - RETENTION_MILLIS;
     while (!calls.isEmpty() && Call.of(calls.first()).at() < oldest) {
@@ -194,6 +200,14 @@ final class CallerIds {
     return storedId(time, lastTurn);
   }
 
+  /** Like {@link #add(RequestId, long)}, for a call with a key. */
+  RequestId addKey(RequestId key, long command, long time) {
+    advanceTo(time);
+    RequestId stored = storedId(time, ++lastTurn);
+    keys.add(key, new RequestKeys.Use(stored, command));
+    return stored;
+  }
+
   private void add(KnownCaller caller) {
     callers.put(caller.row());
     schedule(caller);
@@ -213,6 +227,7 @@ final class CallerIds {
   void clear() {
     List.of(calls, callsById, callers, callersByUse).forEach(RequestRows::clear);
     idle.clear();
+    keys.clear();
     clock = 1;
     lastTime = 0;
     lastTurn = 0;
@@ -235,19 +250,8 @@ final class CallerIds {
       out.writeLong(clock);
       out.writeLong(lastTime);
       out.writeLong(lastTurn);
-      write(calls, out);
-      write(callers, out);
-    }
-
-    private static void write(RequestRows rows, DataOutputStream out) throws IOException {
-      out.writeInt(rows.size());
-      for (Row row = rows.after(null); row != null; row = rows.after(row.request())) {
-        out.writeLong(row.request().millis());
-        out.writeLong(row.request().random());
-        out.writeLong(row.instance());
-        out.writeLong(row.output());
-        out.writeLong(row.command());
-      }
+      calls.write(out);
+      callers.write(out);
     }
 
     /** Frees the pages that only this copy has. */
@@ -263,15 +267,10 @@ final class CallerIds {
     lastTime = in.readLong();
     lastTurn = in.readLong();
     for (int left = in.readInt(); left > 0; left--) {
-      add(Call.of(readRow(in)));
+      add(Call.of(RequestRows.readRow(in)));
     }
     for (int left = in.readInt(); left > 0; left--) {
-      add(KnownCaller.of(readRow(in)));
+      add(KnownCaller.of(RequestRows.readRow(in)));
     }
-  }
-
-  private static Row readRow(DataInputStream in) throws IOException {
-    RequestId key = new RequestId(in.readLong(), in.readLong());
-    return new Row(key, in.readLong(), in.readLong(), in.readLong());
   }
 }

@@ -133,6 +133,11 @@ public final class CommandPipeline {
     return versions.of(machine);
   }
 
+  /** Returns the description of a machine's types in that version; empty if the group has none. */
+  public String typesOf(int machine) throws IOException {
+    return versions.typesOf(machine);
+  }
+
   /**
    * Returns why the machines do not fit the group's types, if that has stopped them. Thread: any.
    */

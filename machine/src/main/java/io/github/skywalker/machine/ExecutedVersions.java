@@ -34,6 +34,12 @@ final class ExecutedVersions {
     return reached.isNone() ? 0 : reached.get(machine);
   }
 
+  /** Returns the stored description of a machine's types; empty if there is none. */
+  String typesOf(int machine) throws IOException {
+    TypeDescription stored = reached.descriptions().get(machine);
+    return stored == null ? "" : stored.text();
+  }
+
   /** Returns the versions after a value. */
   MachineVersions after(List<Entry> entries, List<Verdict> verdicts) {
     MachineVersions next = reached;

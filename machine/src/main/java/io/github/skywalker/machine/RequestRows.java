@@ -1,6 +1,9 @@
 package io.github.skywalker.machine;
 
 import io.github.skywalker.api.RequestId;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -239,6 +242,23 @@ final class RequestRows {
         size = 0;
       }
     }
+  }
+
+  /** Writes the number of rows, and then each row for {@link #readRow}. */
+  void write(DataOutputStream out) throws IOException {
+    out.writeInt(size());
+    for (Row row = after(null); row != null; row = after(row.request())) {
+      out.writeLong(row.request().millis());
+      out.writeLong(row.request().random());
+      out.writeLong(row.instance());
+      out.writeLong(row.output());
+      out.writeLong(row.command());
+    }
+  }
+
+  static Row readRow(DataInputStream in) throws IOException {
+    RequestId key = new RequestId(in.readLong(), in.readLong());
+    return new Row(key, in.readLong(), in.readLong(), in.readLong());
   }
 
   private long[] read(Leaf leaf) {

@@ -59,6 +59,9 @@ final class RequestTable {
   /** Like {@link #FORMAT_WITH_CALLERS}, with the {@link IdleCallers} and {@link ForgottenTimes}. */
   private static final byte FORMAT_WITH_FORGOTTEN = 5;
 
+  /** Like {@link #FORMAT_WITH_FORGOTTEN}, with the {@link RequestKeys}. */
+  private static final byte FORMAT_WITH_KEYS = 6;
+
   private final RequestOutputs outputs;
   private final BooleanSupplier isFormat9;
 
@@ -127,6 +130,8 @@ final class RequestTable {
   @Nullable FirstResult find(RequestId request, long command, long time) {
     if (isOfCaller(request, command)) {
       return findOfCaller(request, command, time);
+    } else if (isOfKey(request)) {
+      return findOfKey(request, command, time);
     }
     FirstResult first = findExecuted(request, command);
     if (first != null) {
@@ -148,7 +153,24 @@ final class RequestTable {
 
   /** An entry from before format 8 has no fingerprint, and its id is read as a time. */
   private static boolean isOfCaller(RequestId request, long command) {
-    return !request.hasTime() && command != ANY_COMMAND;
+    return !request.hasTime() && !request.hasKey() && command != ANY_COMMAND;
+  }
+
+  /** Before format 9, such an id is read as a time, which is far ahead. */
+  private boolean isOfKey(RequestId request) {
+    return request.hasKey() && isFormat9.getAsBoolean();
+  }
+
+  private @Nullable FirstResult findOfKey(RequestId key, long command, long time) {
+    callers.advanceTo(time);
+    RequestKeys.Use use = callers.keys.find(key);
+    if (use == null) {
+      return callers.keys.isFull() ? FirstResult.Refusal.TOO_MANY_CALLERS : null;
+    } else if (use.command() != command) {
+      return FirstResult.Refusal.CONFLICT;
+    }
+    FirstResult first = findExecuted(use.stored(), command);
+    return first != null ? first : new FirstResult.Executed(0, null, false);
   }
 
   private @Nullable FirstResult findOfCaller(RequestId call, long command, long time) {
@@ -215,7 +237,10 @@ final class RequestTable {
       long instance,
       @Nullable Object output,
       boolean isOutputKnown) {
-    RequestId stored = isOfCaller(request, command) ? callers.add(request, time) : request;
+    RequestId stored =
+        isOfCaller(request, command)
+            ? callers.add(request, time)
+            : isOfKey(request) ? callers.addKey(request, command, time) : request;
     if (isOutputKnown) {
       byte[] copy = null;
       if (output instanceof byte[] bytes && bytes.length <= MAX_OUTPUT_BYTES) {
@@ -327,6 +352,7 @@ final class RequestTable {
     private final RequestRows ahead;
     private final CallerIds.Copy callers;
     private final IdleCallers idle;
+    private final RequestKeys keys;
     private final ForgottenTimes forgotten;
     private final byte[] sessions;
     private boolean isClosed;
@@ -339,6 +365,7 @@ final class RequestTable {
       this.ahead = table.ahead.copy();
       this.callers = table.callers.copy();
       this.idle = table.callers.idle.copy();
+      this.keys = table.callers.keys.copy();
       this.forgotten = table.forgotten.copy();
       this.sessions = sessions;
     }
@@ -359,7 +386,9 @@ final class RequestTable {
 
     /** Returns the oldest format that can hold this content. */
     private byte format() {
-      if (!idle.isEmpty() || !forgotten.isEmpty()) {
+      if (!keys.isEmpty()) {
+        return FORMAT_WITH_KEYS;
+      } else if (!idle.isEmpty() || !forgotten.isEmpty()) {
         return FORMAT_WITH_FORGOTTEN;
       }
       return callers.isEmpty() ? FORMAT_WITH_COMMANDS : FORMAT_WITH_CALLERS;
@@ -388,6 +417,9 @@ final class RequestTable {
         idle.write(out);
         forgotten.write(out);
       }
+      if (format >= FORMAT_WITH_KEYS) {
+        keys.write(out);
+      }
       out.write(sessions);
     }
 
@@ -405,6 +437,7 @@ final class RequestTable {
       ahead.clear();
       callers.close();
       idle.clear();
+      keys.clear();
     }
   }
 
@@ -422,7 +455,7 @@ final class RequestTable {
     }
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(encoded));
     byte format = in.readByte();
-    if (format < FORMAT || format > FORMAT_WITH_FORGOTTEN) {
+    if (format < FORMAT || format > FORMAT_WITH_KEYS) {
       throw new IOException("the table of requests has the unknown format " + format);
     }
     forgottenUpTo = in.readLong();
@@ -449,6 +482,9 @@ final class RequestTable {
     if (format >= FORMAT_WITH_FORGOTTEN) {
       callers.idle.read(in);
       forgotten.read(in);
+    }
+    if (format >= FORMAT_WITH_KEYS) {
+      callers.keys.read(in);
     }
     return in.readAllBytes();
   }

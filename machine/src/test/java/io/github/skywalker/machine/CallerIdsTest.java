@@ -62,6 +62,50 @@ final class CallerIdsTest {
     assertArrayEquals(new byte[] {7}, table.restore(encode(table)));
   }
 
+  private @Nullable FirstResult sendKey(String key, long command) {
+    RequestId id = RequestId.ofKey(key);
+    FirstResult first = table.find(id, command, time);
+    if (first == null) {
+      table.add(id, command, time, ++instance, null, true);
+    }
+    return first;
+  }
+
+  @Test
+  void aKeyIsRememberedForTenToTwentyMinutes() throws IOException {
+    assertEquals("374f02d7f1e039fd-414140de5dae2223", RequestId.ofKey("abc").toString());
+    for (int minute = 0; minute < 25; minute++) {
+      assertNull(sendKey("key " + minute, COMMAND));
+      loadCheckpoint();
+      for (int age = 0; age <= Math.min(10, minute); age++) {
+        String key = "key " + (minute - age);
+        assertEquals(executedAt(minute - age + 1), sendKey(key, COMMAND));
+        assertEquals(FirstResult.Refusal.CONFLICT, sendKey(key, COMMAND - 1));
+      }
+      time += 60_000;
+    }
+    assertNull(sendKey("key 5", COMMAND));
+  }
+
+  @Test
+  @Tag("extended")
+  void aBusyGroupRefusesNewKeysAndForgetsNoneEarly() throws IOException {
+    for (int i = 0; i < RequestKeys.MAX_KEYS; i++) {
+      assertNull(sendKey("key " + i, COMMAND));
+    }
+    loadCheckpoint();
+    assertEquals(FirstResult.Refusal.TOO_MANY_CALLERS, sendKey("further", COMMAND));
+    time += RequestTable.RETENTION_MILLIS;
+    assertEquals(new FirstResult.Executed(0, null, false), sendKey("key 0", COMMAND));
+    assertNull(sendKey("further", COMMAND));
+  }
+
+  @Test
+  void beforeFormat9AKeyIsRefusedAsTheLastReleaseDoes() {
+    isFormat9 = false;
+    assertEquals(FirstResult.Refusal.AHEAD, sendKey("key", COMMAND));
+  }
+
   @Test
   void allReleasesComputeTheSameId() {
     RequestId id = RequestId.ofCaller("abc", -1); // The SHA-256 begins with ba7816bf8f01cfea.

@@ -164,7 +164,8 @@ final class TenantRequestsTest {
     request.setKindValue(kind == GroupRequest.Kind.UNRECOGNIZED ? 999 : kind.getNumber());
     ByteString value = ByteString.copyFromUtf8("of A");
     return switch (kind) {
-      case OPEN, QUERY, QUERY_MACHINE, VERSION, MASTER -> toGroup(request, Expected.DENIAL);
+      case OPEN, QUERY, QUERY_MACHINE, VERSION, DESCRIBE, MASTER ->
+          toGroup(request, Expected.DENIAL);
       case PROPOSE, PROPOSE_IN_VERSION, CANCEL ->
           toGroup(request.setSequence(1).setValue(value), Expected.DENIAL);
       case PROPOSE_RUN -> toGroup(request.setSequence(1).addValues(value), Expected.DENIAL);

@@ -8,6 +8,7 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,11 @@ public final class RemoteGroup implements GroupHandle {
   @Override
   public CompletableFuture<NodeInfo> master() {
     return routed.master();
+  }
+
+  @Override
+  public CompletableFuture<Optional<String>> describe() {
+    return routed.describe();
   }
 
   @Override

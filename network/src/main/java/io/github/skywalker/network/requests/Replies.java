@@ -26,8 +26,9 @@ public final class Replies {
   public static final ProposeResult TOO_MANY_CALLERS =
       ProposeResult.of(
           Status.OVERLOADED,
-          "the group has had 100,000 callers in the last 10 minutes, and this caller is new. Repeat"
-              + " the call later, and let each caller keep its id for all its calls");
+          "the group has had 100,000 callers or 500,000 keys of requests in the last 10 minutes,"
+              + " and this one is new. Repeat the call later, and let each caller keep its id for"
+              + " all its calls. Keys also need a finalized upgrade");
 
   /** The result of a proposal whose request id the group may have forgotten. Rules E9, E20. */
   public static final ProposeResult TOO_OLD =

@@ -1,5 +1,7 @@
 package io.github.skywalker.network.requests;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeInfo;
@@ -31,6 +33,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -198,6 +201,11 @@ public final class RequestRouter<T> {
   public CompletableFuture<Integer> version(GroupKey group, int machine, Duration timeout) {
     return ask(group, GroupRequest.Kind.VERSION, machine, new byte[0], timeout)
         .thenApply(answer -> ByteBuffer.wrap(answer).getInt());
+  }
+
+  public CompletableFuture<Optional<String>> describe(GroupKey group, Duration timeout) {
+    return ask(group, GroupRequest.Kind.DESCRIBE, 0, new byte[0], timeout)
+        .thenApply(text -> Optional.of(new String(text, UTF_8)).filter(_ -> text.length > 0));
   }
 
   public Calls calls() {

@@ -16,6 +16,7 @@ import io.github.skywalker.network.requests.ShardCounts;
 import io.github.skywalker.network.requests.ShardSplitException;
 import io.github.skywalker.util.Clock;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -90,6 +91,11 @@ final class KeyHandle extends RoutedHandle {
   @Override
   public CompletableFuture<NodeInfo> master() {
     return inShard(group -> sender.routerOf(group).master(group, timeout));
+  }
+
+  @Override
+  public CompletableFuture<Optional<String>> describe() {
+    return pass(find().thenCompose(group -> sender.routerOf(group).describe(group, timeout)));
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.network.requests.GroupKey;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
@@ -50,6 +51,11 @@ final class RoutedGroup extends RoutedHandle {
   @Override
   public CompletableFuture<NodeInfo> master() {
     return sender.routerOf(key).master(key, timeout);
+  }
+
+  @Override
+  public CompletableFuture<Optional<String>> describe() {
+    return sender.routerOf(key).describe(key, timeout);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed.requests;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.primitives.Ints;
@@ -106,6 +107,13 @@ final class CallRequests {
   void version(Requester from, GroupRequest request, CatalogGroup row, Group group) {
     int machine = group.versions().machineOf(request.getMachine());
     Callable<byte[]> read = () -> Ints.toByteArray(group.applier().pipeline().versionOf(machine));
+    CompletableFuture<?> answer = group.reads().libraryRead(ReadConsistency.LINEARIZABLE, read);
+    answerLater(from, CallRequest.of(request), row, group, answer);
+  }
+
+  void describe(Requester from, GroupRequest request, CatalogGroup row, Group group) {
+    int machine = group.versions().machineOf(request.getMachine());
+    Callable<byte[]> read = () -> group.applier().pipeline().typesOf(machine).getBytes(UTF_8);
     CompletableFuture<?> answer = group.reads().libraryRead(ReadConsistency.LINEARIZABLE, read);
     answerLater(from, CallRequest.of(request), row, group, answer);
   }

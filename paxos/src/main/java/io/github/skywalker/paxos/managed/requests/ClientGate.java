@@ -49,6 +49,7 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
           inGroup(from, request, Action.WRITE, Replies::denial);
       case QUERY, QUERY_MACHINE, QUERY_RUN, VERSION, MASTER ->
           inGroup(from, request, Action.READ, ClientGate::refusal);
+      case DESCRIBE -> checkDescription(from, request);
       case FEED_CALL -> checkCall(from, request, FeedCall.parseFrom(request.getValue()));
       case CREATE_GROUP -> checkCreation(from, request, CreateGroup.parseFrom(request.getValue()));
       case PROBE -> checkProbe(from, request);
@@ -57,6 +58,14 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
       case LIST_NODES -> isForCatalog(request) || refuseKind(from, request);
       case RELAYED, NO_KIND, UNRECOGNIZED -> refuse(from, refusal(request, Replies.INVALID_KIND));
     };
+  }
+
+  /** A client needs the types for each of these actions. */
+  private boolean checkDescription(Requester from, GroupRequest request) {
+    return (!request.getName().isEmpty()
+            && (rights.allow(from, Action.WRITE, request.getName())
+                || rights.allow(from, Action.SUBSCRIBE, request.getName())))
+        || inGroup(from, request, Action.READ, ClientGate::refusal);
   }
 
   /** The creation of a shard creates all shards with its name. Rule G28. */

@@ -97,6 +97,7 @@ public final class RequestServer {
       case QUERY_RUN -> serveQueries(from, request, refusal);
       case FEED_CALL -> serveInGroup(calls::callFeed, from, request, refusal);
       case VERSION -> serveInGroup(calls::version, from, request, refusal);
+      case DESCRIBE -> serveInGroup(calls::describe, from, request, refusal);
       case MASTER -> serveInGroup(calls::master, from, request, refusal);
       case LIST_NODES -> serveInGroup(calls::listNodes, from, request, refusal);
       case CREATE_GROUP -> serveInGroup(calls::createGroup, from, request, refusal);
