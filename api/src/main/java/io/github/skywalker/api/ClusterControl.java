@@ -1,5 +1,6 @@
 package io.github.skywalker.api;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,6 +109,27 @@ public interface ClusterControl {
   boolean hears(int nodeId);
 
   /**
+   * The end of the contact with a node.
+   *
+   * @param silence the time since its last heartbeat
+   * @param hasClosed whether its process has closed in order
+   */
+  record LastContact(Duration silence, boolean hasClosed) {}
+
+  /**
+   * Returns when this node has last heard from another one; empty if it has not since its own
+   * start. Returns at once.
+   */
+  Optional<LastContact> lastContact(int nodeId);
+
+  /**
+   * Returns the number of instances that a node has not learned in a group, by the heartbeats that
+   * this node has got. It is 0 unless the node has been behind another one for a lease, and if the
+   * node has never reported the group. Returns at once.
+   */
+  long lag(int group, int nodeId);
+
+  /**
    * Returns the state of a node.
    *
    * @param nodeId the id of any node of the cluster
@@ -121,6 +143,10 @@ public interface ClusterControl {
    * Moves the mastership of a group, like {@link NodeControl#moveMaster}. The call works on every
    * node: it is passed on to the master. It succeeds when the member leads, and ends with {@link
    * Status#TIMEOUT} if that takes four leases.
+   *
+   * <p>To even out the masters, the member then hands over other groups, and keeps this one until
+   * {@link #shareMasters}. If the group prefers another member, it moves again, and the detail of
+   * the result says so.
    *
    * @param group the id of the group
    * @param nodeId the id of the member that becomes master
@@ -415,8 +441,8 @@ public interface ClusterControl {
    * Selects some groups of a node, because there can be thousands. Groups with a problem come
    * first, then the others by {@linkplain Layout#NAME_ORDER name}, or by id if they are static.
    *
-   * @param search a number that the id of the group begins with, or a text that its problem
-   *     contains, ignoring case; empty for all groups
+   * @param search a number that the id of the group begins with, or a text that its name contains,
+   *     ignoring case. A text that is no number also finds problems. Empty for all groups
    * @param first the number of groups to skip
    * @param count the most groups to return, at most {@link #MAX_SHOWN_GROUPS}
    */

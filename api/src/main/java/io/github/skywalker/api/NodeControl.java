@@ -32,8 +32,8 @@ public interface NodeControl {
 
   /**
    * Moves the mastership of a group to the given member, like {@link #retireMaster}. The node must
-   * be the master; {@link ClusterControl#moveMaster} finds it. If masters are balanced, the group
-   * may move again later: see {@link GroupOptions#balanceMaster}.
+   * be the master; {@link ClusterControl#moveMaster} finds it, and also keeps the group with the
+   * member. After this call, {@linkplain GroupOptions#balanceMaster balancing} may move it again.
    *
    * @param group the id of the group
    * @param nodeId the id of the member that becomes master

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -693,6 +694,17 @@ public final class NodeOptions {
   }
 
   /**
+   * Returns the number of writes that the service has executed through this node, for the rate on
+   * the admin page. Set it if one proposal carries several writes. It must not decrease or block.
+   * Thread: any.
+   *
+   * <p>Default: empty, which counts the proposals that end with {@link Status#OK}.
+   */
+  public Optional<LongSupplier> writeCount() {
+    return Optional.ofNullable(values.writeCount);
+  }
+
+  /**
    * Checks that a group can be opened on this node. {@link Builder#build} makes the same check for
    * the groups that the node opens when it starts.
    *
@@ -760,6 +772,7 @@ public final class NodeOptions {
     private Duration fileCheckPause = Duration.ofDays(1);
     private int catchUpPieceBytes; // 0 means the default.
     private NodeObserver observer = NodeObserver.NONE;
+    private @Nullable LongSupplier writeCount;
 
     private Builder() {}
 
@@ -1097,6 +1110,12 @@ public final class NodeOptions {
     @SuppressWarnings("ReferenceEquality") // The identity is meant.
     public Builder observer(NodeObserver hooks) {
       this.observer = hooks == NodeObserver.NONE ? hooks : new GuardedObserver(hooks);
+      return this;
+    }
+
+    /** Sets {@link NodeOptions#writeCount}. */
+    public Builder writeCount(LongSupplier count) {
+      this.writeCount = count;
       return this;
     }
 

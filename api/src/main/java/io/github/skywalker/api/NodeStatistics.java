@@ -60,8 +60,14 @@ public record NodeStatistics(
    * @param results the number of proposals that ended with each status; contains every status
    * @param latency the times from the call of {@code propose} until the result was ready for the
    *     callback. Proposals that were refused immediately are not included.
+   * @param writes see {@link NodeOptions#writeCount}
    */
-  public record Proposals(Map<Status, Long> results, Durations latency) {
+  public record Proposals(Map<Status, Long> results, Durations latency, long writes) {
+
+    /** Creates the totals of a service that makes one proposal for each write. */
+    public Proposals(Map<Status, Long> results, Durations latency) {
+      this(results, latency, results.getOrDefault(Status.OK, 0L));
+    }
 
     /** Copies the map, and adds the statuses that it lacks. */
     public Proposals {

@@ -238,7 +238,7 @@ public final class PaxosNode implements Node {
             local,
             new NodeReporter(
                 resources,
-                open.readOnly(),
+                peers.facts,
                 nodeGroups.monitors.health,
                 this::statistics,
                 groups::isClosed),

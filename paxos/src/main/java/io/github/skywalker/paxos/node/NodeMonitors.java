@@ -171,7 +171,7 @@ public final class NodeMonitors {
     this.statistics =
         new StatisticsReader(
             new GroupTotals(
-                groups, changes.subscribe("statistics").withProgress().dependingOn(facts)),
+                peers.facts, changes.subscribe("statistics").withProgress().dependingOn(facts)),
             services,
             health,
             certificate);

@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
@@ -302,6 +303,14 @@ final class Effects {
             .map(group ->
                 call.apply(group).thenApply(result -> add(new Row().with("group", group), result)))
             .toList());
+  }
+
+  /** In a managed cluster, the row has the address of the member, also if its id was chosen. */
+  static CompletableFuture<List<Row>> moveMaster(Node node, int group, int member) {
+    Row row = new Row().with("group", group).with("node", member);
+    Optional.ofNullable(Names.labelsOf(node).node(member))
+        .ifPresent(address -> row.with("nodeAddress", address));
+    return node.control().moveMaster(group, member).thenApply(result -> List.of(add(row, result)));
   }
 
   static Row add(Row row, ControlResult result) {

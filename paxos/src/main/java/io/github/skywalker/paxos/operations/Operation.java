@@ -37,6 +37,7 @@ public final class Operation {
   private ShardUse shardUse = ShardUse.REFUSED;
   private String whyOneGroup = "it concerns one group";
   private String warning = "";
+  private String task = "Other tasks";
   private boolean needsCatalog;
   private boolean needsFullNode;
   private boolean changesMembers;
@@ -77,6 +78,16 @@ public final class Operation {
   Operation formerly(String released) {
     wireName = released;
     return alias(released);
+  }
+
+  Operation inTask(String title) {
+    task = title;
+    return this;
+  }
+
+  /** The title under which a menu lists the operation. */
+  public String task() {
+    return task;
   }
 
   Operation takes(Parameter... all) {

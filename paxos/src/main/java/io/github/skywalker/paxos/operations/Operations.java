@@ -42,20 +42,29 @@ public final class Operations {
   /** The operations, in the order of a help text. */
   public static final List<Operation> ALL =
       Stream.of(
-              reports(),
-              members(),
-              masters(),
-              storage(),
-              versions(),
-              CommandOperations.all().stream().map(Operation::onFullNodes).toList(),
-              DisputeOperations.all(),
-              FeedOperations.all().stream().map(Operation::onFullNodes).toList(),
-              layout(),
-              catalog())
+              task("Check the cluster", reports()),
+              task("Change static members", members()),
+              task("Move masters", masters()),
+              task("Maintain and upgrade", storage()),
+              task("Deploy a release", versions()),
+              task(
+                  "Repair a machine",
+                  CommandOperations.all().stream().map(Operation::onFullNodes).toList()),
+              task("Repair a machine", DisputeOperations.all()),
+              task(
+                  "Feeds and messages",
+                  FeedOperations.all().stream().map(Operation::onFullNodes).toList()),
+              task("See the placement", layout()),
+              task("Manage groups", catalog()),
+              task("Manage nodes", nodes()))
           .flatMap(List::stream)
           .toList();
 
   private Operations() {}
+
+  private static List<Operation> task(String title, List<Operation> operations) {
+    return operations.stream().map(each -> each.inTask(title)).toList();
+  }
 
   /** Returns the operation with a name or an alias. */
   public static Optional<Operation> find(String name) {
@@ -205,18 +214,17 @@ public final class Operations {
                 "move-master",
                 "Makes a member the master of a group.",
                 (node, request) ->
-                    Effects.inGroups(
-                        List.of(request.number(GROUP)),
-                        group -> node.control().moveMaster(group, request.number(ID))))
+                    Effects.moveMaster(node, request.number(GROUP), request.number(ID)))
             .formerly("transfer-master")
             .onFullNodes()
             .takes(GROUP, ID)
             .refusesShards(
                 "each shard has its own members. \"prefer-zone\" moves the masters of all")
-            .shows(
-                (request, rows) -> Views.movedMaster(rows, request.text(ID), request.text(GROUP)))
+            .shows((request, rows) -> Views.movedMaster(rows))
             .complains((request, rows) ->
-                Views.refusals(rows, "Group " + request.text(GROUP) + " keeps its master")),
+                Views.refusals(
+                    rows,
+                    "Group " + RowLabels.cell(rows.getFirst(), "group") + " keeps its master")),
         changes(
                 "retire-master",
                 "Makes the master of a group hand over to another member.",
@@ -456,7 +464,11 @@ public final class Operations {
                             CatalogEffects.named(request).with("group", request.number(GROUP))))
             .says("Group {group} is managed, and has the name \"{name}\".")
             .takes(GROUP, NAME, TYPE)
-            .refusesShards("it converts a static group, and shards are managed"),
+            .refusesShards("it converts a static group, and shards are managed"));
+  }
+
+  private static List<Operation> nodes() {
+    return List.of(
         changesCatalog(
                 "drain",
                 "Moves all replicas away from a node of a managed cluster.",

@@ -142,8 +142,10 @@ final class Views {
     return rows.stream().allMatch(Operation::isOk) ? line + "\n" : "";
   }
 
-  static String movedMaster(List<Row> rows, String node, String group) {
-    String remark = rows.stream().map(row -> row.text("detail")).collect(Collectors.joining());
+  static String movedMaster(List<Row> rows) {
+    String node = RowLabels.cell(rows.getFirst(), "node");
+    String group = RowLabels.cell(rows.getFirst(), "group");
+    String remark = rows.getFirst().text("detail");
     return remark.isEmpty()
         ? ifOk(rows, "node " + node + " takes over group " + group)
         : ifOk(rows, "node " + node + " is the master of group " + group + ": " + remark);

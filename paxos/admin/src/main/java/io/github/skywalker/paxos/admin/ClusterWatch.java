@@ -3,23 +3,30 @@ package io.github.skywalker.paxos.admin;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.NodeStatistics;
+import io.github.skywalker.paxos.admin.Downtimes.Downtime;
 import io.github.skywalker.paxos.admin.History.Figures;
 import io.netty.util.NetUtil;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +50,9 @@ final class ClusterWatch {
 
   private static final int MAX_PROBLEMS = 100;
 
+  /** For this time after its start, a node may still lack masters and values. */
+  private static final Duration LONGEST_START = Duration.ofMinutes(1);
+
   private static final String FAILURE = "The admin page cannot show the present state.";
 
   /** The answer of a node: a report, or the reason why there is none. */
@@ -52,11 +62,13 @@ final class ClusterWatch {
   private final boolean hasActions;
   private final ScheduledExecutorService thread;
   private final History history = new History();
+  private final Downtimes downtimes;
 
   /** Tells the page that the numbers of the samples begin anew. */
   private final long started = System.currentTimeMillis();
 
   private Map<String, Object> latest = Map.of();
+  private List<Integer> troubled = List.of();
   private long watchedAt = System.nanoTime() - ATTENTION_NANOS;
   private boolean isSampling;
 
@@ -67,6 +79,7 @@ final class ClusterWatch {
     this.node = node;
     this.hasActions = hasActions;
     this.thread = thread;
+    this.downtimes = new Downtimes(node.control(), started);
   }
 
   /** Takes a sample now, and further ones at regular times. Thread: any. */
@@ -129,27 +142,24 @@ final class ClusterWatch {
   }
 
   private void update(List<Answer> answers) {
-    List<NodeReport> reports = new ArrayList<>();
-    List<Problem> problems = new ArrayList<>();
+    List<NodeReport> reports =
+        answers.stream().map(Answer::report).filter(Objects::nonNull).toList();
     Catalog catalog = catalog();
     Layout layout = catalog == null ? null : catalog.overview();
-    if (layout != null) {
-      problems.addAll(Problem.of(layout));
-    }
-    int firstOfNodes = problems.size();
-    for (Answer answer : answers) {
-      if (answer.report != null) {
-        reports.add(answer.report);
-        problems.addAll(Problem.of(answer.report, layout != null));
-      } else if (answer.failure != null && !isDown(layout, answer.node)) {
-        problems.add(Problem.ofMissing(answer.node, layout != null, answer.failure));
-      }
-    }
-    problems.addAll(firstOfNodes, Problem.ofHalted(reports, layout != null));
-    problems.addAll(Problem.ofWarnings(reports, layout != null));
-    problems.addAll(Problem.ofUpgrade(reports, node.formats().isFinalized()));
-    problems.sort(Comparator.comparing(Problem::level));
     long now = System.currentTimeMillis();
+    Map<Integer, Downtime> down =
+        downtimes.update(
+            answers.stream()
+                .filter(answer -> answer.report == null)
+                .map(answer -> answer.node.nodeId())
+                .collect(Collectors.toSet()),
+            now);
+    List<Problem> problems = problems(answers, reports, layout, down);
+    troubled =
+        reports.stream()
+            .filter(report -> !report.problems().isEmpty())
+            .map(report -> report.node().nodeId())
+            .toList();
     Map<Integer, Figures> figures = history.add(now, System.nanoTime(), reports);
     Map<String, Object> state = new LinkedHashMap<>();
     state.put("cluster", node.clusterName());
@@ -163,10 +173,70 @@ final class ClusterWatch {
     state.put(
         "nodes",
         answers.stream()
-            .map(answer -> json(answer, figures.get(answer.node.nodeId()), layout, now))
+            .map(answer -> json(answer, figures.get(answer.node.nodeId()), down, layout, now))
             .toList());
     state.put("feeds", FeedTables.json(reports, catalog));
     latest = state;
+  }
+
+  private List<Problem> problems(
+      List<Answer> answers,
+      List<NodeReport> reports,
+      @Nullable Layout layout,
+      Map<Integer, Downtime> down) {
+    boolean isManaged = layout != null;
+    Set<Integer> restarting = new HashSet<>(down.keySet());
+    restarting.removeIf(id -> !Objects.requireNonNull(down.get(id)).isRestart());
+    reports.stream()
+        .filter(report -> report.isClosing() || (down.isEmpty() && isYoung(report)))
+        .forEach(report -> restarting.add(report.node().nodeId()));
+    List<Problem> problems = new ArrayList<>();
+    problems.addAll(
+        layout != null
+            ? Problem.of(layout, restarting)
+            : Problem.ofRisk(
+                staticGroupsAtRisk(down.keySet()), restarting.containsAll(down.keySet())));
+    problems.addAll(Problem.ofHalted(reports, isManaged));
+    for (Answer answer : answers) {
+      boolean isRestart = restarting.contains(answer.node.nodeId());
+      if (answer.report != null) {
+        problems.addAll(Problem.of(answer.report, isManaged, isRestart));
+      } else if (isRestart) {
+        problems.add(Problem.ofStopped(answer.node, isManaged));
+      } else if (answer.failure != null && !isDown(layout, answer.node)) {
+        problems.add(Problem.ofMissing(answer.node, isManaged, answer.failure));
+      }
+    }
+    problems.addAll(Problem.ofWarnings(reports, isManaged));
+    problems.addAll(Problem.ofUpgrade(reports, node.formats().isFinalized()));
+    problems.sort(Comparator.comparing(Problem::level));
+    return problems;
+  }
+
+  private static boolean isYoung(NodeReport report) {
+    return report.uptime().compareTo(LONGEST_START) < 0;
+  }
+
+  /** Names the groups of this node that have lost members, and cannot spare another one. */
+  private List<String> staticGroupsAtRisk(Set<Integer> down) {
+    List<String> names = new ArrayList<>();
+    for (int group : down.isEmpty() ? List.<Integer>of() : node.groups()) {
+      try {
+        Set<Member> members = LocalReplica.of(node, group).membership().members();
+        long up = members.stream().filter(member -> !down.contains(member.nodeId())).count();
+        if (Problem.isAtRisk(up, members.size())) {
+          names.add("group " + group);
+        }
+      } catch (NodeException removed) {
+        log.debug("Group {} was removed during a sample.", group, removed);
+      }
+    }
+    return names;
+  }
+
+  /** Returns the nodes that have reported problems in the last sample. */
+  List<Integer> troubledNodes() {
+    return troubled;
   }
 
   private @Nullable Catalog catalog() {
@@ -199,13 +269,23 @@ final class ClusterWatch {
   }
 
   private Map<String, Object> json(
-      Answer answer, @Nullable Figures figures, @Nullable Layout layout, long now) {
+      Answer answer,
+      @Nullable Figures figures,
+      Map<Integer, Downtime> down,
+      @Nullable Layout layout,
+      long now) {
     int id = answer.node.nodeId();
     Map<String, Object> json = new TreeMap<>();
     json.put("id", id);
     json.put("witness", node.control().isWitness(id) || (layout != null && layout.isWitness(id)));
     json.put("address", address(answer.node));
     json.put("attributes", node.control().attributes(id));
+    Downtime downtime = down.get(id);
+    if (downtime != null) {
+      json.put("downSince", downtime.since());
+      json.put("mayBeOlder", downtime.mayBeOlder());
+      json.put("isRestart", downtime.isRestart());
+    }
     if (layout != null) {
       json.putAll(Absences.json(layout, id, now));
     }
@@ -215,6 +295,12 @@ final class ClusterWatch {
       return json;
     }
     json.put("state", report.isClosing() ? "CLOSING" : report.isReady() ? "READY" : "PROBLEM");
+    json.put(
+        "isStarting",
+        down.isEmpty()
+            && isYoung(report)
+            && !report.problems().isEmpty()
+            && report.problems().stream().allMatch(Problem::endsWithStart));
     json.put("version", report.libraryVersion());
     json.put("uptime", report.uptime().toSeconds());
     NodeStatistics statistics = report.statistics();

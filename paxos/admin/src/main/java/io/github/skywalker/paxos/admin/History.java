@@ -3,7 +3,6 @@ package io.github.skywalker.paxos.admin;
 import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.NodeStatistics.Durations;
-import io.github.skywalker.api.Status;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,7 +28,7 @@ final class History {
    * The figures of a node since the sample before. They are null if no proposal was made, or if the
    * node was started in between.
    *
-   * @param rate the number of executed proposals per second
+   * @param rate the number of writes per second
    * @param median the median time of a proposal, in milliseconds
    * @param slow the time in milliseconds that 99% of the proposals did not exceed
    * @param lag the number of instances by which the node is behind, in the group where it is
@@ -113,7 +112,7 @@ final class History {
   }
 
   private static long executed(NodeReport report) {
-    return report.statistics().proposals().results().getOrDefault(Status.OK, 0L);
+    return report.statistics().proposals().writes();
   }
 
   /**

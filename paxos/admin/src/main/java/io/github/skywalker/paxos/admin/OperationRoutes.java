@@ -41,6 +41,7 @@ record OperationRoutes(Node node) {
         "name", operation.name(),
         "aliases", operation.aliases(),
         "help", operation.help(),
+        "task", operation.task(),
         "method", operation.isReadOnly() ? "GET" : "POST",
         "scope", operation.scope(),
         "warning", operation.warning(),

@@ -12,9 +12,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -61,7 +63,41 @@ record Problem(Level level, String title, String reason, String advice, List<Int
         name + " does not answer.",
         capitalize(Request.reason(why)) + ".",
         "Start the node again with its own data directory. The other nodes continue as long as a"
-            + " majority of the members of each group is up.");
+            + " majority of the members of each group is up.",
+        List.of(node.nodeId()));
+  }
+
+  /** Returns the note on a node that was stopped in order a short time ago. */
+  static Problem ofStopped(Member node, boolean isManaged) {
+    return new Problem(
+        Level.NOTE,
+        nameOf(node, isManaged) + " was stopped in order.",
+        "",
+        "This becomes an error if the node is not back after "
+            + Downtimes.LONGEST_RESTART.toMinutes()
+            + " minutes.",
+        List.of(node.nodeId()));
+  }
+
+  /** Whether a group has lost members, and has only just a majority. */
+  static boolean isAtRisk(long up, int members) {
+    return up < members && up == members / 2 + 1;
+  }
+
+  /**
+   * Returns the problem of the groups that are {@linkplain #isAtRisk at risk}, if there are any.
+   *
+   * @param isPlanned whether only restarts cause it
+   */
+  static List<Problem> ofRisk(List<String> groups, boolean isPlanned) {
+    return groups.isEmpty()
+        ? List.of()
+        : List.of(
+            new Problem(
+                isPlanned ? Level.NOTE : Level.WARNING,
+                "One more failure stops " + count(groups, "group", "groups") + ".",
+                names(groups, Function.identity()),
+                "Stop no other member of these groups until the missing one votes again."));
   }
 
   /** Returns one problem for each set of halted groups, however many nodes report it. */
@@ -130,21 +166,26 @@ record Problem(Level level, String title, String reason, String advice, List<Int
     return "\nOn " + names(nodes, Problem::lower) + ".";
   }
 
-  /** Returns the problems that a node reports, apart from halted groups and warnings. */
-  static List<Problem> of(NodeReport report, boolean isManaged) {
+  /**
+   * Returns the problems that a node reports, apart from halted groups and warnings.
+   *
+   * @param isStarting whether it is normal that the node lacks masters and values
+   */
+  static List<Problem> of(NodeReport report, boolean isManaged, boolean isStarting) {
     String name = nameOf(report.node(), isManaged);
     List<Problem> problems = new ArrayList<>();
     if (report.isClosing()) {
       problems.add(
           new Problem(
-              Level.WARNING,
+              Level.NOTE,
               name + " is closing.",
               "",
               "Start it again when you have finished your work on it."));
     } else {
       report.problems().stream()
           .filter(problem -> problem.kind() != NodeReport.ProblemKind.HALTED)
-          .forEach(problem -> problems.add(of(name, problem)));
+          .forEach(
+              problem -> problems.add(isStarting ? ofStart(name, problem) : of(name, problem)));
     }
     double free = (double) report.freeDiskBytes() / Math.max(1, report.diskBytes());
     if (report.diskBytes() > 0 && free < LOW_SPACE) {
@@ -157,6 +198,22 @@ record Problem(Level level, String title, String reason, String advice, List<Int
               "Free some space. The groups pause on this node when the disk is nearly full."));
     }
     return problems;
+  }
+
+  /** Whether each node has a problem of this kind for a moment after its start. */
+  static boolean endsWithStart(NodeReport.Problem problem) {
+    return problem.kind() == NodeReport.ProblemKind.NO_MASTER
+        || problem.kind() == NodeReport.ProblemKind.LAGS;
+  }
+
+  private static Problem ofStart(String name, NodeReport.Problem problem) {
+    return endsWithStart(problem)
+        ? new Problem(
+            Level.NOTE,
+            name + " is starting.",
+            problem.text(),
+            "Wait until it is ready before you restart another node.")
+        : of(name, problem);
   }
 
   private static String capitalize(String sentence) {
@@ -179,9 +236,10 @@ record Problem(Level level, String title, String reason, String advice, List<Int
               Level.ERROR,
               groups + " halted on " + lower(name) + ".",
               problem.text(),
-              "If a command has failed on all members, a restart alone does not help: deploy a"
-                  + " corrected machine, or skip the command. Otherwise find the cause in the log"
-                  + " of the node, remove it, and restart the node.");
+              "A replica that is rebuilding needs no action. If a command has failed, the"
+                  + " operation failed-command shows it: deploy a corrected machine, or run"
+                  + " skip-command. If the states of the replicas differ, run resolve-dispute."
+                  + " Otherwise remove the cause that the reason names, and restart the node.");
       case NO_MASTER ->
           new Problem(
               Level.ERROR,
@@ -207,8 +265,9 @@ record Problem(Level level, String title, String reason, String advice, List<Int
               Level.ERROR,
               name + " disagrees with another node in " + groups + ".",
               problem.text(),
-              "A data directory was rolled back. Keep all data directories, and read the log of the"
-                  + " node.");
+              "A node has run on an older copy of its data directory. Stop it, start all others,"
+                  + " and keep all data directories. Then follow \"Different values\" in the"
+                  + " manual.");
       case OTHER ->
           new Problem(
               Level.WARNING,
@@ -221,8 +280,10 @@ record Problem(Level level, String title, String reason, String advice, List<Int
   /**
    * Returns the problems of a managed cluster. Nodes that are down count as one problem in each
    * zone.
+   *
+   * @param restarting the nodes whose absence is normal
    */
-  static List<Problem> of(Layout layout) {
+  static List<Problem> of(Layout layout, Set<Integer> restarting) {
     List<Problem> problems = new ArrayList<>();
     List<Layout.Group> stopped =
         layout.groups().stream().filter(group -> !group.hasMajority()).toList();
@@ -237,6 +298,7 @@ record Problem(Level level, String title, String reason, String advice, List<Int
     Map<String, List<Layout.Host>> down =
         layout.nodes().stream()
             .filter(host -> !host.isUp() && host.state() != Layout.State.LOST)
+            .filter(host -> !restarting.contains(host.member().nodeId()))
             .filter(host -> host.state() == Layout.State.ACTIVE || host.replicas() > 0)
             .sorted(Comparator.comparing(Problem::address, Layout.NAME_ORDER))
             .collect(Collectors.groupingBy(Layout.Host::zone, TreeMap::new, Collectors.toList()));
@@ -248,8 +310,21 @@ record Problem(Level level, String title, String reason, String advice, List<Int
                 names(hosts, Problem::address),
                 adviceForDown(layout, stopped),
                 hosts.stream().limit(MAX_NAMES).map(host -> host.member().nodeId()).toList())));
+    Predicate<Layout.Replica> returns =
+        each -> each.isVoting() || restarting.contains(each.nodeId());
+    List<Layout.Group> atRisk =
+        layout.groups().stream()
+            .filter(
+                group -> isAtRisk(count(group, Layout.Replica::isVoting), group.replicas().size()))
+            .toList();
+    problems.addAll(
+        ofRisk(
+            atRisk.stream().map(Problem::name).toList(),
+            atRisk.stream().allMatch(group -> group.replicas().stream().allMatch(returns))));
     List<Layout.Group> lacking =
-        layout.groups().stream().filter(Layout.Group::lacksReplicas).toList();
+        layout.groups().stream()
+            .filter(group -> count(group, returns) < group.wantedReplicas())
+            .toList();
     if (!lacking.isEmpty()) {
       problems.add(
           new Problem(
@@ -299,6 +374,10 @@ record Problem(Level level, String title, String reason, String advice, List<Int
 
   private static String name(Layout.Group group) {
     return group.id() == Catalog.GROUP ? "the catalog" : group.name();
+  }
+
+  private static long count(Layout.Group group, Predicate<Layout.Replica> counts) {
+    return group.replicas().stream().filter(counts).count();
   }
 
   private static String count(List<?> all, String one, String many) {

@@ -9,13 +9,9 @@ import static io.netty.handler.codec.http.HttpResponseStatus.NOT_FOUND;
 import static io.netty.handler.codec.http.HttpResponseStatus.OK;
 import static io.netty.handler.codec.http.HttpResponseStatus.UNAUTHORIZED;
 
-import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.Node;
-import io.github.skywalker.api.NodeReport;
-import io.github.skywalker.api.NodeReport.GroupState;
 import io.github.skywalker.api.metrics.NodeMetrics;
 import io.github.skywalker.paxos.admin.Tokens.Given;
-import io.github.skywalker.paxos.operations.LayoutRows;
 import io.github.skywalker.paxos.operations.MachineExceptions;
 import io.github.skywalker.paxos.operations.Operation;
 import io.github.skywalker.paxos.operations.Operations;
@@ -56,6 +52,7 @@ final class Routes {
   private static final String IMPORT = "/import/step";
   private static final String EVENTS = "/feed/events";
   private static final String LEADERS = "/leaders";
+  private static final String CHECK = "/actions/check";
 
   /**
    * It tells only a number, under any name: the proxy of Kubernetes sends that of its API server.
@@ -255,7 +252,12 @@ final class Routes {
     if (!isAllowed) {
       return given == Given.READ_ONLY
           ? refuse(request, FORBIDDEN, "This token can only read. Use the token for actions.")
-          : refuse(request, UNAUTHORIZED, "The token is missing or wrong.");
+          : refuse(
+              request,
+              UNAUTHORIZED,
+              path.equals(CHECK) || path.equals("/state")
+                  ? tokens.explain(given)
+                  : "The token is missing or wrong.");
     }
     if (path.startsWith(DataRoutes.PREFIX)) {
       return new DataRoutes(node, audit).answer(request, caller);
@@ -290,7 +292,7 @@ final class Routes {
                   "text/plain; version=0.0.4; charset=utf-8",
                   metrics.scrape().getBytes(StandardCharsets.UTF_8)));
       case "/state" -> done(state(parameters, given));
-      case "/groups" -> groups(parameters);
+      case "/groups" -> new GroupsPage(node).answer(parameters, watch.troubledNodes());
       case "/layout" -> LayoutPage.answer(node, parameters);
       case LEADERS -> HolderRoutes.answer(node, parameters, false);
       case "/operations" -> done(OperationRoutes.table());
@@ -329,44 +331,9 @@ final class Routes {
             + " /health/stoppable and /health/disputes.");
   }
 
-  private CompletableFuture<Response> groups(Parameters parameters) {
-    GroupSelection selection =
-        new GroupSelection(parameters.text("search"), parameters.number("first"), PAGE);
-    return node.control()
-        .report(parameters.number("node"), selection)
-        .thenApply(report -> Response.json(json(report)))
-        .exceptionally(failure -> {
-          Throwable cause = ClusterWatch.cause(failure);
-          return Response.json(Map.of("refusal", Request.reason(cause)));
-        });
-  }
-
-  private Map<String, Object> json(NodeReport report) {
-    return Map.of(
-        "found", report.foundGroups(),
-        "page", PAGE,
-        "groups", report.shownGroups().stream().map(this::json).toList());
-  }
-
-  private Map<String, Object> json(GroupState group) {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("group", group.group());
-    LayoutRows.catalogOf(node)
-        .flatMap(catalog -> catalog.nameOf(group.group()))
-        .ifPresent(name -> json.put("groupName", name.isEmpty() ? "(catalog)" : name));
-    json.put("master", group.master());
-    json.put("members", group.members());
-    json.put("chosenUpTo", group.chosenUpTo());
-    json.put("lag", group.lag());
-    json.put("pending", group.pendingProposals());
-    json.put("checkpoint", group.checkpointInstance());
-    json.put("problem", group.problem());
-    return json;
-  }
-
   private CompletableFuture<Response> act(String path, Parameters given) {
     return switch (path) {
-      case "/actions/check" -> done(Response.text(OK, "The token is right."));
+      case CHECK -> done(Response.text(OK, "The token is right."));
       case "/actions/transfer" ->
           operations.action("move-master", 0, given.text("group"), given.text("node"));
       case "/actions/balance" -> operations.action("share-masters", 0);

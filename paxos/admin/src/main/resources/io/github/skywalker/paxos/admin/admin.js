@@ -108,10 +108,14 @@ let nodes = [];
 let isManaged = false;
 let mayAct = false;
 
+/** The time of the newest sample on the server's clock, and of its arrival on that of the browser. */
+let sampledAt = 0;
+let freshAt = 0;
+
 /** Returns the name of a node. The ids in a managed cluster are random, so it uses the addresses. */
 const nodeName = (id, prefix = "") => (isManaged && nodes.find(node => node.id === id)?.address) || `${prefix}${id}`;
 const charts = [
-  new Chart($("charts"), "Throughput", 0, rate),
+  new Chart($("charts"), "Writes", 0, rate),
   new Chart($("charts"), "Latency, 99% below", 2, duration),
   new Chart($("charts"), "Lag in instances", 3, count),
   new Chart($("charts"), "Size of the log", 4, bytes),
@@ -123,6 +127,7 @@ async function load() {
   if (!answer.ok) throw new Error(await answer.text());
   const state = await answer.json();
   if (!state.nodes) return;
+  if (state.at !== sampledAt) [sampledAt, freshAt] = [state.at, Date.now()];
   if (state.start !== start) { // The server was restarted, and numbers its samples anew.
     const isFirst = start === 0;
     start = state.start;
@@ -200,11 +205,12 @@ function timeOfAbsence(node, time) {
 /** Adds a line for each node that a problem reports as down. The lines replace the list in its reason, unless that has more nodes. */
 function showAbsences(item, problem, now) {
   const down = nodes.filter(node => node.downSince && problem.downNodes.includes(node.id));
-  text(item.querySelector(".absences"), down.map(node => `${node.address} has been ${downSince(node.id)}. ${replacement(node, now)}`).join("\n"));
-  item.querySelector(".reason").hidden = down.length > 0 && down.length === problem.downNodes.length && !problem.reason.endsWith("…");
+  text(item.querySelector(".absences"), down.map(node => `${node.address} has been ${downSince(node.id)}. ${replacement(node, now)}`.trim()).join("\n"));
+  item.querySelector(".reason").hidden = down.length > 0 && "replicas" in down[0] && down.length === problem.downNodes.length && !problem.reason.endsWith("…");
 }
 
 function replacement(node, now) {
+  if (!("replicas" in node)) return "";
   if (!node.replicas) return "It has no replicas.";
   const some = number => number === node.replicas ? "Its replicas" : `${count(number)} of its ${count(node.replicas)} replicas`;
   const obstacles = Object.entries(node.notReplaced);
@@ -217,23 +223,26 @@ function replacement(node, now) {
 const STATES = {
   READY: ["Ready", "good-text"],
   PROBLEM: ["Problem", "bad-text"],
-  CLOSING: ["Closing", "warn-text"],
+  CLOSING: ["Closing", ""],
   MISSING: ["No answer", "bad-text"],
+  STOPPED: ["Stopped", ""],
+  STARTING: ["Starting", ""],
 };
 
 function showNode(line, node) {
-  const [id, state, leads, proposals, latency, lag, log, disk, since] = line.cells;
+  const [id, state, leads, writes, latency, lag, log, disk, since] = line.cells;
   const kind = `${node.witness ? "Witness" : "Node"} ${node.id}`;
   fill(id, isManaged ? node.address : kind, isManaged ? kind : node.address);
-  fill(state, STATES[node.state][0], node.version ?? downSince(node.id));
-  state.firstElementChild.firstElementChild.className = STATES[node.state][1];
+  const [word, colour] = STATES[node.isRestart ? "STOPPED" : node.isStarting ? "STARTING" : node.state];
+  fill(state, word, node.version ?? downSince(node.id));
+  state.firstElementChild.firstElementChild.className = colour;
   const figures = node.figures;
   if (!figures) {
-    [leads, proposals, latency, lag, log, disk, since].forEach(cell => fill(cell, "–"));
+    [leads, writes, latency, lag, log, disk, since].forEach(cell => fill(cell, "–"));
     return;
   }
   fill(leads, node.witness ? "–" : count(node.masters), `${node.witness ? "votes in" : "of"} ${counted(node.groups, "group")}`);
-  fill(proposals, figures[0] === null ? "–" : rate(figures[0]));
+  fill(writes, figures[0] === null ? "–" : rate(figures[0]));
   fill(latency, figures[2] === null ? "–" : duration(figures[2]), figures[1] === null ? "" : `median ${duration(figures[1])}`);
   fill(lag, count(figures[3]));
   fill(log, bytes(figures[4]), node.checkpointBytes ? `checkpoints ${bytes(node.checkpointBytes)}` : "");
@@ -306,6 +315,7 @@ async function loadGroups() {
   const page = await answer.json();
   if (present !== request) return; // The user has asked for something else meanwhile.
   const groups = page.groups ?? [];
+  if (page.node) $("source").value = page.node; // Another node answers if only that one has the group.
   if (!groups.length && first > 0 && !page.refusal) {
     first = 0;
     return loadGroups();
@@ -325,25 +335,28 @@ function showGroup(line, group) {
   const [list, problem] = members.firstElementChild.children;
   const focused = [...list.children].indexOf(document.activeElement);
   const ordered = [...group.members].sort((a, b) => byName(nodeName(a), nodeName(b)));
-  match(list, ordered, member => `${member}${member === group.master}${mayAct}${isDown(member)}${isWitness(member)}`,
+  match(list, ordered, member => `${member}${member === group.master}${mayAct}${isDown(member)}${isStopped(member)}${isWitness(member)}`,
     member => createMember(group, member),
     (item, member) => { if (member === group.master) item.title = attributesOf(member); });
   // The button of a new master was replaced. Without this, the next tab key would begin at the top.
   if (focused >= 0 && !list.contains(document.activeElement)) list.children[focused]?.focus();
-  text(problem, group.problem);
+  text(problem, group.problem || (group.master ? "" : "no master"));
   fill(chosen, count(group.chosenUpTo));
-  fill(lag, count(group.lag));
+  const [slowest, behind] = Object.entries(group.lags ?? {}).reduce((worst, each) => each[1] > worst[1] ? each : worst, [0, group.lag]);
+  fill(lag, count(behind), slowest ? `on ${nodeName(Number(slowest), "node ")}` : "");
   fill(waiting, count(group.pending));
   fill(checkpoint, group.checkpoint ? count(group.checkpoint) : "none");
   showCheckpointButton(checkpoint, group);
 }
 
 const isDown = member => nodes.some(node => node.id === member && node.state === "MISSING");
+const isStopped = member => nodes.some(node => node.id === member && node.isRestart);
 const isWitness = member => nodes.some(node => node.id === member && node.witness);
 
 function createMember(group, member) {
   if (isDown(member)) {
-    const down = element("span", "down", `${nodeName(member)} ${member === group.master ? "master, " : isWitness(member) ? "witness, " : ""}no answer`);
+    const down = element("span", isStopped(member) ? "stopped" : "down",
+      `${nodeName(member)} ${isWitness(member) ? "witness, " : ""}${isStopped(member) ? "stopped" : "no answer"}`);
     down.tabIndex = -1;
     return down;
   }
@@ -396,6 +409,7 @@ async function operate(name, parameters, method = "POST") {
     const answer = await fetch(`/operations/${name}?${new URLSearchParams(parameters)}`,
       { method, headers: { Authorization: `Bearer ${token()}` } });
     const result = await answer.json();
+    if (answer.status === 401) return { ok: false, message: 'This operation needs the token. Enter it under "Token for actions".' };
     return { ok: result.ok, message: (result.text ?? result.error).trimEnd() };
   } catch (failure) {
     return { ok: false, message: `This node does not answer: ${failure.message}` };
@@ -425,8 +439,10 @@ function acceptToken(form, method, address, afterwards) {
     try {
       const input = form.querySelector("input");
       const secret = input.value.trim();
-      const answer = await fetch(address, { method, headers: { Authorization: `Bearer ${secret}` } });
-      if (!answer.ok) return tell((await answer.text()).trim());
+      // A browser refuses other characters in a header. The server explains a question mark like any wrong token.
+      const answer = await fetch(address, { method, headers: { Authorization: `Bearer ${/^[ -~]*$/.test(secret) ? secret : "?"}` } });
+      $("token-error").hidden = answer.ok;
+      if (!answer.ok) return text($("token-error"), (await answer.text()).trim());
       sessionStorage.setItem("token", secret);
       input.value = "";
       $("sign-in").hidden = true;
@@ -454,20 +470,35 @@ const selected = () => operations.find(each => each.name === $("operation").valu
 
 async function loadOperations() {
   operations = await (await fetch("/operations", { signal: AbortSignal.timeout(5000) })).json();
-  $("operation").replaceChildren(...operations.filter(each => !each.renamedTo).map(each => new Option(each.name)));
+  const tasks = Map.groupBy(operations.filter(each => !each.renamedTo), each => each.task);
+  $("operation").replaceChildren(...[...tasks].map(([label, own]) =>
+    Object.assign(element("optgroup", "", "", ...own.map(each => new Option(each.name))), { label })));
   showOperation();
+}
+
+/** The last result of each operation, by its name. */
+const results = new Map();
+
+function showResult() {
+  const result = results.get($("operation").value);
+  $("result").hidden = !result;
+  text($("result"), result?.message ?? "");
+  $("result").className = result?.ok === false ? "bad-text" : "";
+}
+
+/** Creates the input of a parameter. Its label and its help stay with it at each width. */
+function createField({ name, kind, optional, help }) {
+  const input = Object.assign(element("input"), { id: `argument-${name}`, name, required: !optional });
+  if (kind === "FLAG") Object.assign(input, { type: "checkbox", value: "true" });
+  return element("label", "field", optional ? `${name} (optional)` : name, input, element("small", "", help));
 }
 
 function showOperation() {
   const { parameters, scope, help, method } = selected();
   const node = { name: "node", optional: scope !== "NAMED_NODE",
     help: `id or address of the node that runs it${{ ANY_NODE: "; default: this one", EACH_NODE: "; default: each one" }[scope] ?? ""}` };
-  $("arguments").replaceChildren(...[...parameters, node].flatMap(each => {
-    const input = Object.assign(element("input"),
-      { id: `argument-${each.name}`, name: each.name, required: !each.optional, title: each.help, placeholder: each.help });
-    if (each.kind === "FLAG") Object.assign(input, { type: "checkbox", value: "true" });
-    return [Object.assign(element("label", "", each.name), { htmlFor: input.id }), input];
-  }));
+  $("arguments").replaceChildren(...[...parameters, node].map(createField));
+  showResult();
   text($("effect"), method === "POST" ? `${help} Needs unlocked actions.` : help);
 }
 
@@ -477,11 +508,11 @@ $("operate").addEventListener("submit", async event => {
   const { name, warning, method } = selected();
   const given = Object.fromEntries([...new FormData(event.target)].filter(([, value]) => value !== ""));
   if (warning && !confirm(warning.replace(/\{(\w+)\}/g, (_, key) => given[key] ?? "all"))) return;
-  $("result").hidden = false;
-  text($("result"), "Working …");
-  const answer = await operate(name, given, method);
-  text($("result"), answer.message);
-  $("result").className = answer.ok ? "" : "bad-text";
+  const running = { message: "Working …" };
+  results.set(name, running);
+  showResult();
+  Object.assign(running, await operate(name, given, method));
+  showResult();
   await refresh();
 });
 
@@ -514,22 +545,39 @@ window.addEventListener("hashchange", () => {
 
 /* Updates. */
 
-let lastAnswer = 0;
+/** A sample takes up to three seconds while a node does not answer. */
+const LONGEST_SAMPLE = 15_000;
 
 async function refresh() {
   if (!$("sign-in").hidden) return;
   try {
     await load();
+    if (freshAt && Date.now() - freshAt > LONGEST_SAMPLE) throw new Error("It has taken no new sample");
+  } catch (failure) {
+    return showAge(failure);
+  }
+  showAge();
+  try {
     if (nodes.length) await loadView();
     if (!operations.length) await loadOperations();
-    lastAnswer = Date.now();
-    $("live").className = "badge good";
-    text($("live"), "Live");
   } catch (failure) {
-    $("live").className = "badge bad";
-    text($("live"), !$("sign-in").hidden ? "No token" : lastAnswer ? `No answer since ${new Date(lastAnswer).toLocaleTimeString()}` : "No answer");
-    $("live").title = failure.message;
+    tell(`A part of the page could not be loaded: ${failure.message}`);
   }
+}
+
+/** Shows whether the page has the present state. After a failure, its data must not look current. */
+function showAge(failure) {
+  const isOld = Boolean(failure) && freshAt > 0;
+  $("live").className = failure ? "badge bad" : "badge good";
+  $("live").title = failure?.message ?? "";
+  text($("live"), !failure ? "Live" : !$("sign-in").hidden ? "No token" : isOld ? `No answer since ${clock(freshAt)}` : "No answer");
+  document.querySelector("main").classList.toggle("stale", isOld);
+  $("stale").hidden = !isOld;
+  if (!isOld) return;
+  text($("stale"), `The node of this page does not answer. The data below is from ${clock(freshAt)}. Open the page of another node to see the present state.`);
+  text($("health"), "Unknown");
+  $("health").className = "";
+  document.title = `(no answer) ${$("cluster").textContent}`;
 }
 
 async function refreshRepeatedly() {

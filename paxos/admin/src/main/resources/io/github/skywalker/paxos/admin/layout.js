@@ -148,7 +148,7 @@ function showPlacedGroup(line, group, zones, hosts) {
   replicas.replaceChildren(dots, element("small", state && "problem", `${group.voting} of ${group.wanted}${state}`));
 
   const chips = group.members.map((member, i) => {
-    const role = group.absent.includes(member) ? "absent" : Number(member) === group.master ? "master" : "";
+    const role = group.absent.includes(member) ? "absent" : group.majority && Number(member) === group.master ? "master" : "";
     return { zone: group.zones[i], address: group.addresses[i], marks: [group.witnesses.includes(member) && "witness", role, Number(member) === group.from && "leaving"].filter(Boolean) };
   });
   if (group.to) chips.push({ zone: hosts.get(group.to)?.zone, address: group.toAddress, marks: ["arriving"] });

@@ -48,6 +48,7 @@ final class AdminPageTest {
   private final List<Member> members = new ArrayList<>();
   private final List<Node> nodes = new ArrayList<>();
   private Process third;
+  private final ScheduledThreadPoolExecutor load = new ScheduledThreadPoolExecutor(1);
   private Browser browser;
 
   @BeforeEach
@@ -69,8 +70,7 @@ final class AdminPageTest {
     for (Node node : nodes) {
       node.ready().get(60, TimeUnit.SECONDS);
     }
-    ScheduledThreadPoolExecutor load = new ScheduledThreadPoolExecutor(1);
-    var _ = load.scheduleAtFixedRate(this::propose, 0, 5, TimeUnit.MILLISECONDS);
+    var _ = load.scheduleAtFixedRate(this::propose, 0, 25, TimeUnit.MILLISECONDS);
     resources.add(load::shutdownNow);
     browser = new Browser(directory.resolve("profile"));
     resources.add(browser::quit);
@@ -132,12 +132,19 @@ final class AdminPageTest {
     picture("1-wide", 1280, 1000);
 
     third.destroyForcibly().waitFor();
+    long killed = System.currentTimeMillis();
     browser.await(textOf("problems") + ".includes('Node 3 does not answer.')");
+    browser.await(textOf("problems") + ".includes('has been down since ')");
+    browser.await(textOf("problems") + ".includes('One more failure stops 24 groups.')");
+    assertEquals(killed, Double.parseDouble(browser.run("return nodes[2].downSince")), 2000);
+    picture("2-risk", 1280, 800);
     browser.await(textOf("answering") + " === '2 of 3'");
     browser.await(textOf("nodes") + ".includes('No answer')");
     browser.show("groups");
     browser.await("document.querySelectorAll('#groups .down').length === 20");
     browser.await(textOf("groups") + ".includes('3 no answer')");
+    browser.await(
+        "/^[1-9][\\d,]*\\s+on node 3/.test($('groups').tBodies[0].rows[0].cells[3].innerText)");
     picture("2-killed", 1280, 1500);
     browser.setScreen(390, 844, true, false);
     browser.await("document.documentElement.scrollWidth <= 390");
@@ -165,6 +172,85 @@ final class AdminPageTest {
 
     resources.remove(resources.size() - 1).close();
     browser.await(textOf("live") + ".startsWith('No answer since')");
+    browser.await("$('stale').checkVisibility() && " + textOf("health") + " === 'Unknown'");
+    assertEquals("grayscale(1)", browser.run("return getComputedStyle($('groups-view')).filter"));
+  }
+
+  @Test
+  void aRestartInOrderIsOnlyANote() throws Exception {
+    load.shutdown(); // On a busy computer, the new process could not catch up, which is a warning.
+    open(nodes.get(0));
+    awaitHealthy();
+    browser.run(
+        "window.alarms = new Set(); new MutationObserver(() => document.querySelectorAll("
+            + "'#problems :is(.error, .warning)').forEach(each => alarms.add(each.innerText)))"
+            + ".observe($('problems'), {childList: true})");
+
+    third.getOutputStream().close();
+    browser.await(textOf("problems") + ".includes('Node 3 was stopped in order.')");
+    browser.await(textOf("problems") + ".includes('One more failure stops 24 groups.')");
+    picture("11-stopped", 1280, 800);
+    third.waitFor();
+    startThird();
+
+    browser.await(textOf("answering") + " === '3 of 3' && $('well').checkVisibility()");
+    assertEquals("[]", browser.run("return [...alarms]"));
+  }
+
+  @Test
+  void aGroupWithoutAMajorityHasNoMaster() throws Exception {
+    open(nodes.get(0));
+    awaitHealthy();
+    browser.show("groups");
+    browser.await("document.querySelectorAll('#groups .master').length === 20");
+
+    third.destroyForcibly().waitFor();
+    nodes.get(1).close();
+
+    browser.await("document.querySelectorAll('#groups :is(.down, .stopped)').length === 40");
+    browser.await(
+        "![...document.querySelectorAll('.members')].some(each =>"
+            + " each.innerText.includes('master'))");
+  }
+
+  @Test
+  void eachOperationHasItsOwnResultAndEachFieldItsLabel() throws Exception {
+    open(nodes.get(0));
+    awaitHealthy();
+    browser.show("operations");
+    browser.await("$('operation').options.length > 0");
+    submit("formats", "node", "2");
+    browser.await(textOf("result") + ".includes('finalized')");
+
+    select("create-shards");
+    assertEquals("false", browser.run("return $('result').checkVisibility()"));
+    browser.setScreen(390, 844, true, false);
+    browser.await("document.documentElement.scrollWidth <= 390");
+    browser.await(
+        "[...$('arguments').querySelectorAll('input')].every(input =>"
+            + " input.labels[0].innerText.startsWith(input.name) &&"
+            + " input.getBoundingClientRect().top - input.labels[0].getBoundingClientRect().top <"
+            + " 30)");
+    browser.await(
+        "[...$('operation').children].every(task => task.label && task.children.length <= 15)");
+    picture("12-operations-phone", 390, 1000);
+
+    select("formats");
+    assertTrue(browser.run("return " + textOf("result")).contains("finalized"));
+  }
+
+  @Test
+  void aWrongTokenIsExplainedWithThePlaceOfTheRightOne() throws Exception {
+    Path file = Files.writeString(directory.resolve("admin-token"), TOKEN);
+    open(nodes.get(0), AdminOptions.onLoopback(0).withTokenFile(file));
+    browser.await("$('token').checkVisibility()");
+
+    browser.run("$('token').value = 'Schl\u00fcssel \u20ac'; $('unlock').requestSubmit()");
+
+    browser.await("$('token-error').checkVisibility()");
+    assertEquals(
+        "This is not the token of this node. It is the first line of the file " + file + ".",
+        browser.run("return " + textOf("token-error")));
   }
 
   @Test
@@ -213,7 +299,7 @@ final class AdminPageTest {
     assertEquals("0", browser.run("return " + names + ".length"));
 
     browser.run("document.getElementById('search').focus()");
-    browser.type("23");
+    browser.type("Group 23");
     browser.await("document.querySelectorAll('#groups tbody tr').length === 1");
 
     browser.run("history.back()");
@@ -236,12 +322,12 @@ final class AdminPageTest {
     browser.run("window.confirm = text => { window.asked = text; return window.agrees; }");
     browser.run("window.agrees = true");
     submit("remove-member", "id", "3");
-    browser.await(textOf("result") + " === 'The token is missing or wrong.'");
+    browser.await(textOf("result") + ".startsWith('This operation needs the token.')");
 
     browser.run("sessionStorage.setItem('token', '" + TOKEN + "'); agrees = false; asked = ''");
     submit("remove-member", "id", "3");
     browser.await("asked.startsWith('Node 3 will no longer be a member')");
-    assertEquals("The token is missing or wrong.", browser.run("return " + textOf("result")));
+    assertTrue(browser.run("return " + textOf("result")).startsWith("This operation needs"));
 
     browser.run("agrees = true");
     submit("remove-member", "id", "3");
@@ -260,7 +346,7 @@ final class AdminPageTest {
     awaitSignIn();
     picture("10-sign-in", 1280, 400);
     browser.type("a-wrong-token" + ENTER);
-    browser.await(textOf("message") + " === 'The token is missing or wrong.'");
+    browser.await(textOf("token-error") + ".includes('the file that the node was started with')");
 
     browser.run("$('any-token').value = ''");
     browser.type(readToken + ENTER);
@@ -273,7 +359,7 @@ final class AdminPageTest {
     submit("check-stop", "id", "2");
     browser.await(textOf("result") + " === 'Node 2 can be stopped.'");
     browser.run("$('token').value = '" + readToken + "'; $('unlock').requestSubmit()");
-    browser.await(textOf("message") + ".startsWith('This token can only read.')");
+    browser.await(textOf("token-error") + ".startsWith('This token can only read.')");
 
     Files.delete(file);
     awaitSignIn();
@@ -290,11 +376,15 @@ final class AdminPageTest {
     assertEquals("false", browser.run("return document.body.textContent.includes('shop')"));
   }
 
-  private void submit(String operation, String parameter, String value) throws Exception {
+  private void select(String operation) throws Exception {
     browser.run(
         "$('operation').value = '"
             + operation
             + "'; $('operation').dispatchEvent(new Event('change'))");
+  }
+
+  private void submit(String operation, String parameter, String value) throws Exception {
+    select(operation);
     browser.run("$('argument-" + parameter + "').focus()");
     browser.type(value + ENTER);
   }

@@ -115,6 +115,61 @@ final class ManagedPageTest {
   }
 
   @Test
+  void theLowerSearchFindsEachGroupByItsShownName() throws Exception {
+    Node node = cluster.startFirst(4).node(0);
+    node.group("tenant-42").create(ManagedCluster.TYPE, 3).get(30, TimeUnit.SECONDS);
+    Layout layout = cluster.awaitSettled(0, all -> all.group("tenant-42").isPresent());
+    Layout.Group group = layout.group("tenant-42").orElseThrow();
+    open(
+        cluster.runningNodes().stream()
+            .filter(each -> !group.hasMember(each.self().nodeId()))
+            .findFirst()
+            .orElseThrow());
+    browser.show("groups");
+
+    for (List<String> search :
+        List.of(
+            List.of("Tenant-42", "tenant-42"),
+            List.of("catalog", "(catalog)"),
+            List.of("42", "tenant-42"))) {
+      browser.run("$('search').value = '" + search.get(0) + "'; showFrom(0)");
+      browser.await(
+          "$('groups').tBodies[0].rows.length === 1 &&"
+              + " $('groups').tBodies[0].rows[0].cells[0].innerText.trim() === '"
+              + search.get(1)
+              + "'");
+    }
+  }
+
+  @Test
+  void theAnswerToAMoveOfAMasterHasNamesAndAddresses() throws Exception {
+    Node node = cluster.startFirst(3).node(0);
+    node.group("orders").create(ManagedCluster.TYPE, 3).get(30, TimeUnit.SECONDS);
+    cluster.awaitSettled(0, all -> all.group("orders").isPresent());
+    open(node);
+    browser.run("sessionStorage.setItem('token', '" + TOKEN + "'); $('search').value = 'orders'");
+    browser.show("groups");
+    browser.await("document.querySelectorAll('#groups .members button').length === 2");
+
+    String address =
+        browser.run(
+            "const b = document.querySelector('#groups .members button'); b.click(); return"
+                + " b.innerText");
+
+    awaitText("message", "node " + address + " takes over group orders");
+    awaitText("groups", address + " master");
+  }
+
+  @Test
+  void theRateIsThatOfTheServicesWrites() throws Exception {
+    long start = System.nanoTime();
+    cluster.nodeOptions = node -> node.writeCount(() -> (System.nanoTime() - start) / 1_000_000);
+    open(cluster.startFirst(3).node(0));
+
+    browser.await("Math.abs($('rate').innerText.replace(',', '') - 3000) < 150");
+  }
+
+  @Test
   void theMembersOfAGroupAreOrderedByAddress() throws Exception {
     open(cluster.startFirst(3).node(0));
     browser.await("nodes.length === 3");
@@ -380,9 +435,9 @@ final class ManagedPageTest {
     int lost = cluster.id(1);
     int lacking = 1 + (int) ManagedCluster.replicasOn(catalog.layout(), lost);
     cluster.stop(1);
-    awaitText("problems", "1 node is down in zone zone-1.");
+    awaitText("problems", cluster.address(1) + " was stopped in order.");
     awaitText("problems", "Moves are paused.");
-    awaitText("problems", lacking + " groups lack replicas.");
+    awaitText("problems", "One more failure stops ");
     awaitText("problems", "Its replicas cannot be replaced, because moves are paused.");
     browser.show("groups");
     awaitText("placement", NAME);

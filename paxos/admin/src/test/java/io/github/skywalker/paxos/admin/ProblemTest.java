@@ -9,6 +9,7 @@ import io.github.skywalker.api.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -52,7 +53,7 @@ final class ProblemTest {
               false,
               Optional.empty()));
     }
-    return Problem.of(new Layout("cluster", hosts, groups, false, List.of(), List.of()));
+    return Problem.of(new Layout("cluster", hosts, groups, false, List.of(), List.of()), Set.of());
   }
 
   @Test
@@ -67,6 +68,13 @@ final class ProblemTest {
   void aStartIsAdvisedForAGroupWithoutAMajorityOnlyIfAMemberIsDown() {
     assertTrue(problems(3, 2).get(0).advice().startsWith("Start the members"));
     assertTrue(problems(3, 0, 3).get(0).advice().startsWith("All members run"));
+  }
+
+  @Test
+  void theRiskOfAFurtherFailureIsStatedWhileTheGroupsHaveAMajority() {
+    assertEquals("One more failure stops 6 groups.", problems(3, 1).get(1).title());
+    assertTrue(problems(3, 2).stream().noneMatch(each -> each.title().startsWith("One more")));
+    assertEquals(List.of(), problems(3, 0));
   }
 
   @Test

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +76,36 @@ public record FactReader(
       up += isUp(member.nodeId()) ? 1 : 0;
     }
     return Majority.isReached(up, membership.members().size());
+  }
+
+  /** Returns the newest chosen instance that is known here. An ended replica learns of none. */
+  long newestKnown(ReadOnlyGroup group) {
+    long own = group.view().newestKnown();
+    return group.life().isStopped()
+        ? Math.max(own, highest(group.id(), Progress::chosenUpTo))
+        : own;
+  }
+
+  /** See {@link io.github.skywalker.api.ClusterControl#lag}. */
+  public long lag(int group, int node) {
+    ReplicaFacts replica = find(node, group);
+    if (!replica.isReported()) {
+      return 0;
+    }
+    // The reports of running replicas differ by the age of their heartbeats.
+    boolean isBehind =
+        !replica.isUp() || replica.chosenUpTo() < highest(group, Progress::overdueUpTo);
+    return isBehind ? highest(group, Progress::chosenUpTo) - replica.chosenUpTo() : 0;
+  }
+
+  private long highest(int group, ToLongFunction<Progress> instance) {
+    return Stream.concat(nodes().stream(), Stream.of(self))
+        .map(node -> find(node, group))
+        .filter(ReplicaFacts::isReported)
+        .map(ReplicaFacts::progress)
+        .mapToLong(instance)
+        .max()
+        .orElse(0);
   }
 
   /** Returns the replicas of a group that is open on this node, without the catalog's knowledge. */

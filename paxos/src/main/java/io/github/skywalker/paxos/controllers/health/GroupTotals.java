@@ -118,13 +118,13 @@ public final class GroupTotals {
     }
   }
 
-  private final Map<Integer, ReadOnlyGroup> groups;
+  private final FactReader reader;
   private final Sums sums = new Sums();
   private final Tally<Share> tally;
 
-  /** Creates the totals of a node, with a view of its open groups. */
-  public GroupTotals(Map<Integer, ReadOnlyGroup> groups, Subscription changes) {
-    this.groups = groups;
+  /** Creates the totals of a node's open groups. */
+  public GroupTotals(FactReader reader, Subscription changes) {
+    this.reader = reader;
     this.tally = changes.tally(this::shareOf, sums);
   }
 
@@ -156,12 +156,12 @@ public final class GroupTotals {
   }
 
   private @Nullable Share shareOf(int id) {
-    ReadOnlyGroup group = groups.get(id);
+    ReadOnlyGroup group = reader.groups().get(id);
     if (group == null) {
       return null;
     }
     GroupView view = group.view();
-    long unlearned = view.newestKnown() - view.chosenUpTo();
+    long unlearned = reader.newestKnown(group) - view.chosenUpTo();
     long unapplied = Math.max(0, view.chosenUpTo() - group.appliedUpTo());
     boolean isLoading = group.isLoadingCheckpoint();
     boolean isLed = group.status().isMaster();

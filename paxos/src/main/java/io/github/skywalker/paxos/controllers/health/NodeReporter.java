@@ -32,6 +32,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +49,7 @@ public final class NodeReporter {
   private static final Logger log = LoggerFactory.getLogger(NodeReporter.class);
 
   private final NodeResources resources;
+  private final FactReader reader;
   private final Map<Integer, ReadOnlyGroup> groups;
   private final HealthCheck healthCheck;
   private final Labels labels;
@@ -55,19 +57,16 @@ public final class NodeReporter {
   private final BooleanSupplier isClosing;
   private final long started;
 
-  /**
-   * Creates the reporter of a node that has just started.
-   *
-   * @param groups a view of the groups that are open on the node
-   */
+  /** Creates the reporter of a node that has just started. */
   public NodeReporter(
       NodeResources resources,
-      Map<Integer, ReadOnlyGroup> groups,
+      FactReader reader,
       HealthCheck healthCheck,
       Supplier<NodeStatistics> statistics,
       BooleanSupplier isClosing) {
     this.resources = resources;
-    this.groups = groups;
+    this.reader = reader;
+    this.groups = reader.groups();
     this.healthCheck = healthCheck;
     this.labels = resources.labels();
     this.statistics = statistics;
@@ -147,29 +146,34 @@ public final class NodeReporter {
   /** Returns the groups that match a search. A search needs no token, so it finds no messages. */
   private List<ReadOnlyGroup> find(String search, Map<Integer, String> reasons) {
     String wanted = search.strip().toLowerCase(Locale.ROOT);
-    List<ReadOnlyGroup> found = new ArrayList<>(groups.values());
-    if (wanted.chars().allMatch(Character::isDigit)) {
-      found.removeIf(
-          group -> !wanted.isEmpty() && !Integer.toString(group.id()).startsWith(wanted));
-    } else {
-      found.removeIf(group ->
-          !(requireNonNullElse(labels.group(group.id()), "")
-                  + "\n"
-                  + ExceptionText.withoutMessages(reasons.getOrDefault(group.id(), "")))
-              .toLowerCase(Locale.ROOT)
-              .contains(wanted));
-    }
-    return found;
+    boolean isNumber = wanted.chars().allMatch(Character::isDigit);
+    Predicate<String> hasText = text -> text.toLowerCase(Locale.ROOT).contains(wanted);
+    return groups.values().stream()
+        .filter(group ->
+            isNumber
+                ? Integer.toString(group.id()).startsWith(wanted)
+                    || hasText.test(requireNonNullElse(labels.group(group.id()), ""))
+                : hasText.test(shownName(group.id()))
+                    || hasText.test(
+                        ExceptionText.withoutMessages(reasons.getOrDefault(group.id(), ""))))
+        .toList();
   }
 
-  private static GroupState state(ReadOnlyGroup group, String problem) {
+  private String shownName(int group) {
+    String name = labels.group(group);
+    return name == null ? "group " + group : name.isEmpty() ? Labels.CATALOG_NAME : name;
+  }
+
+  private GroupState state(ReadOnlyGroup group, String problem) {
     GroupView view = group.view();
+    // The log names the last master, also when that is down or has lost its majority.
+    int master = view.master().map(Master::member).map(Member::nodeId).orElse(0);
     return new GroupState(
         group.id(),
-        view.master().map(Master::member).map(Member::nodeId).orElse(0),
+        reader.isUp(master) && reader.reachesMajority(view.membership()) ? master : 0,
         view.membership().members().stream().map(Member::nodeId).toList(),
         view.chosenUpTo(),
-        Math.max(0, view.newestKnown() - group.appliedUpTo()),
+        Math.max(0, reader.newestKnown(group) - group.appliedUpTo()),
         group.pendingProposals(),
         group.newestCheckpoint(),
         shorten(problem));

@@ -1,16 +1,19 @@
 package io.github.skywalker.paxos.controllers.health;
 
+import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.protocol.heartbeats.Hosting;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
 import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
 import io.github.skywalker.proto.Heartbeat;
 import io.github.skywalker.util.NodeIds;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -55,6 +58,9 @@ public final class PeerGroups {
 
     /** Unlike {@link #isClosing}, a wrong clock or a drain does not set this. */
     volatile boolean hasClosed;
+
+    /** When its last heartbeat has arrived; null before the first one. */
+    volatile @Nullable Long heardAt;
 
     /** The nodes that answer the heartbeats of the peer. */
     volatile Set<Integer> reached = Set.of();
@@ -138,6 +144,7 @@ public final class PeerGroups {
   private void dropReports(int node, Peer peer) {
     Peer empty = new Peer(peer.boot, peer.firstHeardNanos);
     empty.hasClosed = peer.hasClosed;
+    empty.heardAt = peer.heardAt;
     peers.put(node, empty);
     peer.groups.keySet().forEach(this::left);
   }
@@ -170,6 +177,7 @@ public final class PeerGroups {
       peer.lastSentNanos = heartbeat.sentNanos();
     }
     peer.isRemoved = false;
+    peer.heardAt = now;
     peer.isClosing = heartbeat.masterPriority() == Heartbeats.CLOSING;
     peer.reached = heartbeat.links().reached();
     if (wasSilent) {
@@ -235,6 +243,13 @@ public final class PeerGroups {
   /** Returns whether the last known process of a peer has closed in order. */
   public boolean hasClosed(int node) {
     return known(node).hasClosed;
+  }
+
+  /** See {@link ClusterControl#lastContact}. */
+  public Optional<ClusterControl.LastContact> lastContact(int node, long now) {
+    Peer peer = known(node);
+    return Optional.ofNullable(peer.heardAt)
+        .map(at -> new ClusterControl.LastContact(Duration.ofNanos(now - at), peer.hasClosed));
   }
 
   /** Whether a peer reports that it verifies or loads a received checkpoint of a group. */

@@ -41,6 +41,7 @@ public final class StatisticsCodec {
     NodeTotals.Builder out =
         NodeTotals.newBuilder()
             .setLatency(write(statistics.proposals().latency()))
+            .setWrites(statistics.proposals().writes())
             .setSyncs(write(log.syncs()))
             .setLogRecords(log.records())
             .setLogWrittenBytes(log.writtenBytes())
@@ -137,7 +138,9 @@ public final class StatisticsCodec {
       repairs.put(cause, in.getRepairsOrDefault(cause.name(), 0));
     }
     return new NodeStatistics(
-        new Proposals(results, read(in.getLatency())),
+        in.hasWrites()
+            ? new Proposals(results, read(in.getLatency()), in.getWrites())
+            : new Proposals(results, read(in.getLatency())),
         new Log(
             read(in.getSyncs()),
             in.getLogRecords(),

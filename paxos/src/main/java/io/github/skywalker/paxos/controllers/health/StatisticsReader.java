@@ -9,6 +9,7 @@ import io.github.skywalker.api.NodeStatistics.Checkpoints;
 import io.github.skywalker.api.NodeStatistics.Connections;
 import io.github.skywalker.api.NodeStatistics.Groups;
 import io.github.skywalker.api.NodeStatistics.Log;
+import io.github.skywalker.api.NodeStatistics.Proposals;
 import io.github.skywalker.api.NodeStatistics.Queue;
 import io.github.skywalker.api.NodeStatistics.Repairs;
 import io.github.skywalker.network.Network;
@@ -36,7 +37,7 @@ public record StatisticsReader(
     Network.Traffic traffic = services.peers().network().traffic();
     GroupTotals.Figures sums = groups.read();
     return new NodeStatistics(
-        services.results().totals(),
+        proposals(),
         new Log(
             written.syncs(),
             written.records(),
@@ -57,6 +58,16 @@ public record StatisticsReader(
         sums.feeds(),
         new Repairs(events.repairs, sums.rebuilding(), sums.inDispute(), events.skipped.count()),
         resources.loops().work().statistics());
+  }
+
+  private Proposals proposals() {
+    Proposals all = services.results().totals();
+    return services
+        .resources()
+        .options()
+        .writeCount()
+        .map(writes -> new Proposals(all.results(), all.latency(), writes.getAsLong()))
+        .orElse(all);
   }
 
   private Groups groups(GroupTotals.Figures sums) {

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -149,6 +150,11 @@ public final class MasterBalancer {
   /** Whether groups without automatic balancing are being balanced, at a user's request. */
   private boolean movesOthers;
 
+  /**
+   * The groups that an operator has moved here, with the ballot of that mastership. Thread: any.
+   */
+  private final Map<Integer, Ballot> kept = new ConcurrentHashMap<>();
+
   /** The id of the group that was handed over last; -1 at first. */
   private int lastMoved = -1;
 
@@ -220,7 +226,45 @@ public final class MasterBalancer {
    * without automatic balancing. Thread: any.
    */
   public void balanceNow() {
+    List<Integer> released = List.copyOf(kept.keySet());
+    released.forEach(kept::remove);
+    released.forEach(this::examine);
     isRequested = true;
+  }
+
+  /**
+   * Evens out the masters with other groups than this one, which an operator has moved here.
+   * Thread: any.
+   *
+   * @return the reason why the group will move again; empty if it stays
+   */
+  public String keep(int id) {
+    ReadOnlyGroup group = groups.get(id);
+    if (group == null || !group.isBalanced()) {
+      return "";
+    }
+    kept.keySet().removeIf(former -> !isKept(groups.get(former)));
+    kept.put(id, group.view().masterBallot());
+    examine(id);
+    Map<Integer, Integer> priorities = new TreeMap<>(others);
+    priorities.put(self, priority);
+    return candidates(priorities).apply(group).contains(self)
+        ? ""
+        : "the group will move again, because it prefers another member: by its zone, by the master"
+            + " priority, or by the round trips";
+  }
+
+  private void examine(int id) {
+    managedTally.changed(id);
+    unmanagedTally.changed(id);
+    changed();
+  }
+
+  /** Returns whether evening out must leave a group here. That ends with its mastership. */
+  private boolean isKept(@Nullable ReadOnlyGroup group) {
+    return group != null
+        && !kept.isEmpty()
+        && group.view().masterBallot().equals(kept.get(group.id()));
   }
 
   /** Hands over a few groups, if this node leads too many. Called after each heartbeat. */
@@ -285,7 +329,10 @@ public final class MasterBalancer {
         tallied.isCurrent() && sharing.isAvailable(self) && !links.divides(group.view())
             ? sharing.of(Candidates.idsOf(group.membership()), wanted.preferred())
             : List.of(self);
-    List<Integer> rivals = candidates.stream().filter(node -> node != self).toList();
+    List<Integer> rivals =
+        isKept(group) && candidates.contains(self)
+            ? List.of()
+            : candidates.stream().filter(node -> node != self).toList();
     return new ManagedMasters.Entry(
         group,
         candidates.contains(self),
@@ -304,7 +351,7 @@ public final class MasterBalancer {
             && !tallied.covers(id)
             && group.isBalanced()
             && !links.divides(group.view())
-        ? StaticMasters.Entry.of(group)
+        ? StaticMasters.Entry.of(group, isKept(group))
         : null;
   }
 
@@ -447,7 +494,7 @@ public final class MasterBalancer {
     groups.values().stream()
         .filter(group ->
             group.options().useMaster() && !group.isBalanced() && !links.divides(group.view()))
-        .map(StaticMasters.Entry::of)
+        .map(group -> StaticMasters.Entry.of(group, false))
         .filter(Objects::nonNull)
         .forEach(entry -> masters.count(entry.group().id(), entry, 1));
     return masters;

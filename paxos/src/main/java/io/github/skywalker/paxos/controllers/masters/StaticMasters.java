@@ -21,11 +21,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class StaticMasters implements Tally.Sums<StaticMasters.Entry> {
 
-  /** A group with a master. */
-  record Entry(ReadOnlyGroup group, List<Integer> members, int master, boolean isOwn) {
+  /**
+   * A group with a master.
+   *
+   * @param isKept whether it leaves only if this node is no candidate
+   */
+  record Entry(
+      ReadOnlyGroup group, List<Integer> members, int master, boolean isOwn, boolean isKept) {
 
     /** Returns null if the group has no master. */
-    static @Nullable Entry of(ReadOnlyGroup group) {
+    static @Nullable Entry of(ReadOnlyGroup group, boolean isKept) {
       GroupView view = group.view();
       return view.master()
           .map(master ->
@@ -33,7 +38,8 @@ final class StaticMasters implements Tally.Sums<StaticMasters.Entry> {
                   group,
                   Candidates.idsOf(view.membership()),
                   master.member().nodeId(),
-                  view.leads()))
+                  view.leads(),
+                  isKept))
           .orElse(null);
     }
   }
@@ -42,7 +48,7 @@ final class StaticMasters implements Tally.Sums<StaticMasters.Entry> {
     /** The number of groups that each master leads. */
     final Map<Integer, Integer> led = new HashMap<>();
 
-    final NavigableMap<Integer, ReadOnlyGroup> own = new TreeMap<>();
+    final NavigableMap<Integer, Entry> own = new TreeMap<>();
     int groups;
   }
 
@@ -54,7 +60,7 @@ final class StaticMasters implements Tally.Sums<StaticMasters.Entry> {
     set.led.merge(entry.master, sign, Integer::sum);
     set.groups += sign;
     if (entry.isOwn) {
-      var _ = sign > 0 ? set.own.put(id, entry.group) : set.own.remove(id);
+      var _ = sign > 0 ? set.own.put(id, entry) : set.own.remove(id);
     }
     if (set.groups == 0) {
       byMembers.remove(entry.members);
@@ -78,13 +84,18 @@ final class StaticMasters implements Tally.Sums<StaticMasters.Entry> {
       each.getKey().stream()
           .filter(candidates::isAvailable)
           .forEach(node -> led.put(node, set.led.getOrDefault(node, 0)));
-      MasterShares.amongMembers(led, Set.copyOf(candidates.of(each.getKey(), Set.of()))).stream()
+      Set<Integer> preferred = Set.copyOf(candidates.of(each.getKey(), Set.of()));
+      MasterShares.amongMembers(led, preferred).stream()
           .filter(step -> step.giver() == self)
           .forEach(step -> places.merge(step.taker(), 1, Integer::sum));
-      for (ReadOnlyGroup group : SuccessorPlan.inTurn(set.own, after)) {
+      boolean hasSkipped = false;
+      for (Entry own : SuccessorPlan.inTurn(set.own, after)) {
         if (places.isEmpty()) {
           break;
+        } else if (own.isKept && preferred.contains(self)) {
+          continue;
         }
+        ReadOnlyGroup group = own.group;
         for (int node : places.keySet()) {
           if (canLead.test(node, group)) {
             successors.put(group, node);
@@ -92,8 +103,9 @@ final class StaticMasters implements Tally.Sums<StaticMasters.Entry> {
             break;
           }
         }
+        hasSkipped |= !successors.containsKey(group);
       }
-      isComplete &= places.isEmpty();
+      isComplete &= places.isEmpty() || !hasSkipped;
     }
     return new SuccessorPlan(successors, isComplete);
   }

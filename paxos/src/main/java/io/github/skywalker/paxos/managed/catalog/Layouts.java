@@ -184,6 +184,8 @@ public final class Layouts {
         view.facts(group).members().stream()
             .map(each -> new Layout.Replica(each.node(), each.votes(), each.chosenUpTo()))
             .toList();
+    boolean hasMajority =
+        2 * replicas.stream().filter(Layout.Replica::isVoting).count() > replicas.size();
     long chosen = replicas.stream().mapToLong(Layout.Replica::chosenUpTo).max().orElse(0);
     CatalogMove move = group.getMove();
     long learned =
@@ -194,7 +196,7 @@ public final class Layouts {
         group.getType(),
         Placement.wantedReplicas(group, active),
         replicas,
-        view.leader(group),
+        hasMajority ? view.leader(group) : 0,
         group.hasMove()
             ? Optional.of(
                 new Layout.Move(move.getFrom(), move.getTo(), learned, Math.max(learned, chosen)))

@@ -355,6 +355,16 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
   }
 
   @Override
+  public Optional<LastContact> lastContact(int nodeId) {
+    return peers.hosted.lastContact(nodeId, clock.nanos());
+  }
+
+  @Override
+  public long lag(int group, int nodeId) {
+    return peers.facts.lag(group, nodeId);
+  }
+
+  @Override
   public CompletableFuture<NodeReport> report(int nodeId, GroupSelection shown) {
     if (nodeId == self) {
       return CompletableFuture.supplyAsync(() -> reporter.report(shown), loop);
@@ -386,8 +396,9 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
     }
     ControlRequest.Builder request =
         ControlRequest.newBuilder().setCheckStop(CheckStop.getDefaultInstance());
+    // The check itself can wait for a lease.
     return channel
-        .ask(nodeId, request, ControlChannel.ANSWER_SECONDS)
+        .ask(nodeId, request, ControlChannel.ANSWER_SECONDS + (int) options.lease().toSeconds())
         .thenApply(answer -> {
           if (!ControlCodec.read(answer).isOk()) {
             throw new NodeException(Status.UNAVAILABLE, ControlCodec.read(answer).detail());
@@ -412,7 +423,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
             !told.result.isOk()
                 ? completedFuture(told.result)
                 : told.by == nodeId
-                    ? completedFuture(withDetail(told.result, "the member leads already"))
+                    ? completedFuture(withDetail(told.result, leadsAlready(told.result.detail())))
                     : awaitLead(group, nodeId, deadline));
   }
 
@@ -421,12 +432,11 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
    * was too slow, and another member has won, it names that one, which is asked to hand over.
    */
   private CompletableFuture<ControlResult> awaitLead(int group, int to, long deadline) {
-    return on(to)
-        .moveMaster(group, to)
+    return moveAt(to, group, to)
         .thenComposeAsync(
             own -> {
               if (own.isOk()) {
-                return completedFuture(withDetail(own, ""));
+                return completedFuture(own);
               } else if (clock.nanos() - deadline >= 0) {
                 return completedFuture(
                     ControlResult.of(
@@ -441,6 +451,20 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
                   .thenCompose(nothing -> awaitLead(group, to, deadline));
             },
             loop);
+  }
+
+  private static String leadsAlready(String remark) {
+    return "the member leads already" + (remark.isEmpty() ? "" : "; " + remark);
+  }
+
+  /** Asks a node for a move. A master that confirms a move to itself keeps the group. Rule N6. */
+  private CompletableFuture<ControlResult> moveAt(int at, int group, int to) {
+    return on(at)
+        .moveMaster(group, to)
+        .thenApply(result ->
+            at == self && to == self && result.isOk()
+                ? withDetail(result, balancer.keep(group))
+                : result);
   }
 
   private static ControlResult withDetail(ControlResult result, String detail) {
@@ -461,8 +485,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
    * answer.
    */
   private CompletableFuture<Told> transferAt(int at, int group, int to, int hops) {
-    return on(at)
-        .moveMaster(group, to)
+    return moveAt(at, group, to)
         .thenComposeAsync(
             result -> {
               int master = result.master().map(Member::nodeId).orElse(at);
@@ -526,8 +549,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
               done.setNode(
                   ReportCodec.write(reporter.report(ReportCodec.read(request.getStatus())))));
       case TRANSFER ->
-          local
-              .moveMaster(request.getTransfer().getGroup(), request.getTransfer().getToNode())
+          moveAt(self, request.getTransfer().getGroup(), request.getTransfer().getToNode())
               .thenApply(ControlCodec::write);
       case CHECKPOINT ->
           local.checkpoint(request.getCheckpoint().getGroup()).thenApply(done::setInstance);

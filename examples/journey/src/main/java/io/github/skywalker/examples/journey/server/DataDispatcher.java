@@ -7,6 +7,7 @@ import io.github.skywalker.examples.journey.server.groups.FanOut;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.groups.LocalRead;
+import io.github.skywalker.examples.journey.server.groups.Outcome;
 import io.github.skywalker.examples.journey.server.session.ClientState;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
 import io.github.skywalker.examples.journey.server.wire.Reply;
@@ -14,6 +15,7 @@ import io.github.skywalker.examples.journey.server.wire.Request;
 import io.github.skywalker.examples.journey.store.Store;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Sends the data commands of one connection to their groups. Thread: the event loop of the
@@ -84,6 +86,7 @@ final class DataDispatcher {
   private FanOut fanOut(CommandSpec spec, Request.Call call) {
     if (!spec.isReadOnly()) {
       pipeline.written().set(0, groups.count());
+      services.writes.increment();
     }
     return new FanOut(access, spec, call, client.usesResp3(), client.isReadOnly());
   }
@@ -99,7 +102,7 @@ final class DataDispatcher {
     }
     // Scripts can run long, so even those that only read stay off the event loop.
     if (!spec.isReadOnly() || spec.name().startsWith("eval")) {
-      return propose(group, call, 0);
+      return propose(group, call, 0, this::countWrite);
     }
     if (pipeline.writeBytes(group) == 0) {
       pipeline.read(
@@ -121,10 +124,19 @@ final class DataDispatcher {
       return false;
     }
     int expected = present.length() + pipeline.writeBytes(group);
-    return expected <= PROPOSED_READ_BYTES && propose(group, call, expected);
+    return expected <= PROPOSED_READ_BYTES
+        && propose(group, call, expected, outcome -> outcome.reply(0));
   }
 
-  private boolean propose(int group, Request.Call call, int expectedBytes) {
+  private Reply countWrite(Outcome outcome) {
+    if (outcome instanceof Outcome.Executed) {
+      services.writes.increment();
+    }
+    return outcome.reply(0);
+  }
+
+  private boolean propose(
+      int group, Request.Call call, int expectedBytes, Function<Outcome, Reply> toReply) {
     if (!pipeline.admitsWrite(group, call.bytes())) {
       return false;
     }
@@ -134,7 +146,7 @@ final class DataDispatcher {
             client.globalId(),
             call,
             client.usesResp3(),
-            pipeline.write(group, call.bytes(), expectedBytes, outcome -> outcome.reply(0)));
+            pipeline.write(group, call.bytes(), expectedBytes, toReply));
     return true;
   }
 
@@ -143,6 +155,7 @@ final class DataDispatcher {
         new BlockedCommand(
             access, services.blocked, services.registry, blocking, call, client.usesResp3());
     pipeline.written().set(group);
+    services.writes.increment();
     pipeline.blocksUntil(command::expire);
     pipeline.attemptsWith(command);
     return command.start();

@@ -74,6 +74,10 @@ public final class Server implements AutoCloseable {
     public CompletableFuture<String> stamp() {
       return services.thenCompose(started -> started.groups.backups().stamp());
     }
+
+    long writes() {
+      return services.isDone() ? services.join().writes.sum() : 0;
+    }
   }
 
   /** Returns the name of a cluster that was founded as a managed one, for {@code --cluster}. */
@@ -122,7 +126,9 @@ public final class Server implements AutoCloseable {
       DataPaths.requireUpgradable(staticNode(options).seeds(peers).build());
       List<Database> databases = openAll(files, options.groups(), closer);
       LateGuard guard = new LateGuard();
-      Node node = starter.start(nodeOptions(options, databases).backupGuard(guard).build());
+      Node node =
+          starter.start(
+              nodeOptions(options, databases).backupGuard(guard).writeCount(guard::writes).build());
       DataPaths.createPrivate(directory); // A refused start changes nothing.
       Services services = Services.start(node, files, databases, clientOptions, options);
       guard.services.complete(services);
@@ -207,7 +213,7 @@ public final class Server implements AutoCloseable {
         }
       }
       LateGuard guard = new LateGuard();
-      Node node = starter.start(builder.backupGuard(guard).build());
+      Node node = starter.start(builder.backupGuard(guard).writeCount(guard::writes).build());
       DataPaths.createPrivate(directory); // A refused start changes nothing.
       started.complete(node);
       GroupDirectory cluster = new GroupDirectory(node, replicas, join, options.groups(), origin);

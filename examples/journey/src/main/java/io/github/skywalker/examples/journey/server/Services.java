@@ -39,6 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +67,10 @@ final class Services implements KeyspaceListener, AutoCloseable {
   final Subscriptions subscriptions = new Subscriptions(this::subscribersChanged);
   final ClientRegistry registry;
   final Statistics statistics = new Statistics();
+
+  /** The write commands of this server's clients. One proposal carries many of them. */
+  final LongAdder writes = new LongAdder();
+
   final Monitors monitors = new Monitors();
   final SlowLog slowLog;
 

@@ -302,6 +302,7 @@ final class Transaction {
     if (executed.replies().isAborted()) {
       return ReplyWriter::noArray;
     }
+    services.writes.add(count);
     if (count > 0 && executed.replies().isDiscarded(executed.first())) {
       return Reply.error(
           "EXECABORT Transaction discarded because of: "
