@@ -14,12 +14,16 @@
   <artifactId>skywalker-admin</artifactId>
 
   <name>Skywalker admin</name>
-  <description>A web page that shows and controls a whole cluster, with metrics and probes.</description>
+  <description>A web page that shows and controls a whole cluster, with metrics and probes, and an HTTP gateway.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-client</artifactId>
     </dependency>
     <dependency>
       <groupId>io.github.skywalker</groupId>
@@ -92,6 +96,23 @@
 
   <build>
     <plugins>
+      <!-- The tests of the command use the service of the gateway's tests. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>**/*.class</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>

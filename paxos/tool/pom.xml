@@ -53,6 +53,10 @@
     </dependency>
     <dependency>
       <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-records</artifactId>
     </dependency>
     <dependency>
@@ -95,7 +99,9 @@
     </dependency>
     <dependency>
       <groupId>io.github.skywalker</groupId>
-      <artifactId>skywalker-client</artifactId>
+      <artifactId>skywalker-admin</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>

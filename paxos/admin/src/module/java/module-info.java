@@ -1,7 +1,8 @@
-/** The admin server of a node. */
+/** The admin server of a node, and the HTTP gateway. */
 module io.github.skywalker.paxos.admin {
   requires transitive io.github.skywalker.api;
   requires transitive io.github.skywalker.api.metrics;
+  requires transitive io.github.skywalker.client;
   requires transitive io.github.skywalker.paxos;
   requires transitive micrometer.core;
   requires transitive micrometer.registry.prometheus;
@@ -19,6 +20,7 @@ module io.github.skywalker.paxos.admin {
   requires static org.jspecify;
 
   exports io.github.skywalker.paxos.admin;
+  exports io.github.skywalker.paxos.admin.gateway;
   exports io.github.skywalker.paxos.admin.data to
       io.github.skywalker.paxos.tool;
 

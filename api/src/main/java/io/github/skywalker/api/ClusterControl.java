@@ -108,6 +108,9 @@ public interface ClusterControl {
    */
   boolean hears(int nodeId);
 
+  /** Returns the options with which this node runs. */
+  NodeOptions options();
+
   /**
    * The end of the contact with a node.
    *

@@ -34,8 +34,7 @@ final class MovedMasterTest {
           .throughout(() -> IntStream.range(0, 3).allMatch(group -> cluster.master(group) == 2));
 
       cluster.node(1).control().shareMasters().join();
-      Wait.seconds(30)
-          .until(() -> leaders(cluster) == 3);
+      Wait.seconds(30).until(() -> leaders(cluster) == 3);
     }
   }
 

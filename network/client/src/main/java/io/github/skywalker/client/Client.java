@@ -55,6 +55,7 @@ public final class Client implements GroupAccess, AutoCloseable {
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Duration timeout;
+  private final boolean hasTls;
   private final SocketLoop loop;
   private final ThreadLoop callbacks;
   private final ClientDestinations destinations;
@@ -64,6 +65,7 @@ public final class Client implements GroupAccess, AutoCloseable {
 
   private Client(Builder options) throws IOException {
     this.timeout = options.timeout;
+    this.hasTls = options.tls != null;
     this.loop = new SocketLoop("skywalker-client", Clock.SYSTEM);
     Dialer dialer;
     try {
@@ -166,6 +168,11 @@ public final class Client implements GroupAccess, AutoCloseable {
    */
   public CompletableFuture<List<NodeInfo>> nodes() {
     return destinations.router().nodes(timeout);
+  }
+
+  /** Whether the client was built with {@link Builder#tls}. */
+  public boolean hasTls() {
+    return hasTls;
   }
 
   /**

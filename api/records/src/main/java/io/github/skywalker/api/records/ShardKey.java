@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.Shard;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -159,6 +161,16 @@ public final class ShardKey {
   /** Returns the first version of a group in which its machine checks the keys. */
   public int since() {
     return since;
+  }
+
+  /** Returns the stored names of the commands that have a key. */
+  public Set<String> commandsWithKey() {
+    return Collections.unmodifiableSet(commands.keySet());
+  }
+
+  /** Returns the stored names of the queries that have a key. */
+  public Set<String> queriesWithKey() {
+    return Collections.unmodifiableSet(queries.keySet());
   }
 
   /**

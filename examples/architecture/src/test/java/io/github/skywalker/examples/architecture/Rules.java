@@ -64,12 +64,12 @@ final class Rules {
           entry("api.records", "api api.typed com.google.gson"),
           entry(
               "paxos.admin",
-              "api api.metrics api.records api.typed coordination machine.tables paxos"
+              "api api.metrics api.records api.typed client coordination machine.tables paxos"
                   + " com.google.gson io.micrometer"
                   + NETTY),
           entry(
               "paxos.tool",
-              "api api.records machine.tables storage storage.disk paxos paxos.admin picocli"
+              "api client api.records machine.tables storage storage.disk paxos paxos.admin picocli"
                   + " com.google.gson ch.qos.logback org.bouncycastle"),
           entry(
               "spring",

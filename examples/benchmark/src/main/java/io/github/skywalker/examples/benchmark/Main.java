@@ -31,6 +31,7 @@ import picocli.CommandLine.Option;
     subcommands = {
       FailoverCommand.class,
       GroupsCommand.class,
+      HttpCommand.class,
       LocksCommand.class,
       ManagedCommand.class,
       QueriesCommand.class,

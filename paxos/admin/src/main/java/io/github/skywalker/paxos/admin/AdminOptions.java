@@ -1,7 +1,7 @@
 package io.github.skywalker.paxos.admin;
 
-import io.github.skywalker.api.TextFile;
 import io.github.skywalker.api.TlsOptions;
+import io.github.skywalker.paxos.admin.http.Token;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,8 +36,7 @@ public record AdminOptions(
     @Nullable String readToken,
     @Nullable Path readTokenFile) {
 
-  private static final int MIN_TOKEN = 16;
-  private static final int MAX_TOKEN = 200;
+  private static final String PAGE = "the admin page";
 
   /**
    * Checks the address and the tokens, and copies the names.
@@ -52,37 +51,13 @@ public record AdminOptions(
               + address.getHostString()
               + "\" for the admin page is unknown. Use an address of this computer.");
     }
-    checkToken(token);
-    checkToken(readToken);
+    Token.check(token, PAGE);
+    Token.check(readToken, PAGE);
     if (token != null && token.equals(readToken)) {
       throw new IllegalArgumentException(
           "The read token of the admin port must differ from its token for actions.");
     }
     hostNames = Set.copyOf(hostNames);
-  }
-
-  private static void checkToken(@Nullable String token) {
-    if (token != null
-        && (token.length() < MIN_TOKEN
-            || token.length() > MAX_TOKEN
-            || !token.chars().allMatch(c -> c > ' ' && c < 127))) {
-      throw new IllegalArgumentException(
-          "The token for the admin page must have "
-              + MIN_TOKEN
-              + " to "
-              + MAX_TOKEN
-              + " printable ASCII characters and no blanks. \"openssl rand -hex 16\" prints one.");
-    }
-  }
-
-  static String tokenIn(Path file) throws IOException {
-    String first = TextFile.firstLine(file).strip();
-    try {
-      checkToken(first);
-      return first;
-    } catch (IllegalArgumentException invalid) {
-      throw new IOException(file + ": " + invalid.getMessage(), invalid);
-    }
   }
 
   /** Returns the options of a server that only this computer can reach. Actions are off. */
@@ -108,7 +83,8 @@ public record AdminOptions(
    * @throws IOException if the file cannot be read, or has no valid token; the message names it
    */
   public AdminOptions withTokenFile(Path file) throws IOException {
-    return new AdminOptions(address, tokenIn(file), hostNames, tls, file, readToken, readTokenFile);
+    return new AdminOptions(
+        address, Token.in(file, PAGE), hostNames, tls, file, readToken, readTokenFile);
   }
 
   /**
@@ -125,7 +101,7 @@ public record AdminOptions(
    * @throws IOException if the file cannot be read, or has no valid token; the message names it
    */
   public AdminOptions withReadTokenFile(Path file) throws IOException {
-    return new AdminOptions(address, token, hostNames, tls, tokenFile, tokenIn(file), file);
+    return new AdminOptions(address, token, hostNames, tls, tokenFile, Token.in(file, PAGE), file);
   }
 
   /** Returns these options with further names of the server, such as that of a proxy. */

@@ -12,6 +12,7 @@ import static io.netty.handler.codec.http.HttpResponseStatus.UNAUTHORIZED;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.metrics.NodeMetrics;
 import io.github.skywalker.paxos.admin.Tokens.Given;
+import io.github.skywalker.paxos.admin.http.RequestGuard;
 import io.github.skywalker.paxos.operations.MachineExceptions;
 import io.github.skywalker.paxos.operations.Operation;
 import io.github.skywalker.paxos.operations.Operations;
@@ -205,9 +206,15 @@ final class Routes {
 
   private CompletableFuture<Response> route(FullHttpRequest request, String caller, Given given) {
     QueryStringDecoder query = new QueryStringDecoder(request.uri());
-    Optional<String> wrongHost = guard.hostRefusal(request.headers());
+    Optional<String> wrongHost = guard.unknownHost(request.headers());
     if (wrongHost.isPresent() && !query.rawPath().equals(DISPUTES)) {
-      return refuse(request, MISDIRECTED_REQUEST, wrongHost.get());
+      return refuse(
+          request,
+          MISDIRECTED_REQUEST,
+          "This server is not known as \""
+              + wrongHost.get()
+              + "\". Use its IP address, or add the name to AdminOptions.withHostNames, the"
+              + " option --admin-host-names, or the property skywalker.admin.host-names.");
     }
     String path = query.path();
     Operation operation = null;

@@ -1,19 +1,12 @@
 package io.github.skywalker.paxos.admin;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.github.skywalker.paxos.admin.http.Token;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.security.MessageDigest;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The tokens of the server, which follow their files. Thread: the one of the server. */
 final class Tokens {
-  private static final Logger log = LoggerFactory.getLogger(Tokens.class);
+  private static final String PORT = "the admin port";
 
   /** The token of a request. */
   enum Given {
@@ -32,8 +25,8 @@ final class Tokens {
   private final String place;
 
   Tokens(AdminOptions options) {
-    this.full = new Token(options.token(), options.tokenFile());
-    this.readOnly = new Token(options.readToken(), options.readTokenFile());
+    this.full = new Token(PORT, options.token(), options.tokenFile());
+    this.readOnly = new Token(PORT, options.readToken(), options.readTokenFile());
     this.allowsActions = options.token() != null;
     this.allMayRead =
         options.address().getAddress().isLoopbackAddress() && options.readToken() == null;
@@ -69,45 +62,14 @@ final class Tokens {
     if (given.isEmpty() || given.equals("Bearer")) {
       return Given.NONE;
     }
-    if (readOnly.matches(given)) {
+    if (matches(readOnly, given)) {
       return Given.READ_ONLY;
     }
-    return full.matches(given) ? Given.FULL : Given.WRONG;
+    return matches(full, given) ? Given.FULL : Given.WRONG;
   }
 
-  private static final class Token {
-    private final @Nullable Path file;
-
-    /** Null if there is no such token, or while its file is missing or invalid. */
-    private @Nullable String secret;
-
-    Token(@Nullable String secret, @Nullable Path file) {
-      this.secret = secret;
-      this.file = file;
-    }
-
-    boolean matches(String header) {
-      if (file != null) {
-        refresh(file);
-      }
-      return secret != null
-          && MessageDigest.isEqual(header.getBytes(UTF_8), ("Bearer " + secret).getBytes(UTF_8));
-    }
-
-    private void refresh(Path from) {
-      try {
-        String next = AdminOptions.tokenIn(from);
-        if (!next.equals(secret)) {
-          log.info("The admin port has a new token from {}.", from);
-        }
-        secret = next;
-      } catch (IOException invalid) {
-        if (secret != null) {
-          log.warn(
-              "The admin port no longer accepts the token of {}: {}", from, invalid.toString());
-        }
-        secret = null;
-      }
-    }
+  private static boolean matches(Token token, String header) {
+    token.refresh();
+    return token.matches(Token.ofHeader(header));
   }
 }

@@ -13,6 +13,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.api.TestAuthority;
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
+import io.github.skywalker.paxos.admin.http.RequestGuard;
 import io.github.skywalker.paxos.operations.Operation;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.util.Await;
@@ -460,7 +461,7 @@ final class AdminServerTest {
       Routes routes =
           new Routes(
               node,
-              new RequestGuard(options, "localhost"),
+              new RequestGuard(options.hostNames()),
               new Tokens(options),
               new ClusterWatch(node, true, timer));
       assertEquals(200, routes.answer(request, "test", Runnable::run).get().status().code());
@@ -521,7 +522,7 @@ final class AdminServerTest {
       assertFalse(answers(open));
     }
 
-    try (LogLines log = new LogLines(PortCertificate.class.getName())) {
+    try (LogLines log = new LogLines("io.github.skywalker.paxos.admin.http.PortCertificate")) {
       Instant now = Instant.now();
       authority.issue(
           folder, List.of("skywalker://shop/node"), now.minusSeconds(600), now.minusSeconds(60));

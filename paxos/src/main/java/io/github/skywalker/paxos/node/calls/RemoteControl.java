@@ -355,6 +355,11 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
   }
 
   @Override
+  public NodeOptions options() {
+    return options;
+  }
+
+  @Override
   public Optional<LastContact> lastContact(int nodeId) {
     return peers.hosted.lastContact(nodeId, clock.nanos());
   }

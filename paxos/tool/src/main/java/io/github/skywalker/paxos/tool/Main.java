@@ -48,7 +48,8 @@ public final class Main {
   /** Runs a command, and ends the process with its exit code. */
   @SuppressWarnings("SystemConsoleNull") // null is handled
   public static void main(String[] arguments) {
-    if (arguments.length > 0 && arguments[0].equals(WitnessCommand.NAME)) {
+    if (arguments.length > 0
+        && List.of(WitnessCommand.NAME, GatewayCommand.NAME).contains(arguments[0])) {
       ServerLifetime.prepareProcess();
     } else if (System.getenv("LOG_LEVEL") == null) {
       System.getProperties().putIfAbsent("LOG_LEVEL", "WARN");
@@ -98,6 +99,7 @@ public final class Main {
         .addSubcommand(new RecoverCatalogCommand(plain))
         .addSubcommand(new LogCommand())
         .addSubcommand(new WitnessCommand())
+        .addSubcommand(new GatewayCommand())
         .addSubcommand(new CertificatesCommand())
         .addSubcommand(new CommandLine.HelpCommand());
     String version = "skywalker " + PaxosNode.version();

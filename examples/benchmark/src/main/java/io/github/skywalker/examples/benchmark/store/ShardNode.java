@@ -70,6 +70,7 @@ public final class ShardNode {
   private static Map<String, GroupType> types(RocksEngine engine, Path directory) {
     Map<String, GroupType> types = new HashMap<>();
     types.put(QueryComparison.TYPE, group -> group.machine(new QueryComparison.Echo()));
+    types.put(GatewayComparison.TYPE, group -> group.machine(GatewayComparison.Counters::new));
     for (ShardComparison.State state : ShardComparison.State.values()) {
       types.put(state.name(), typeOf(state, engine, directory));
     }

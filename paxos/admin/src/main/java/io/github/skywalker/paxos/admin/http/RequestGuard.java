@@ -1,12 +1,16 @@
-package io.github.skywalker.paxos.admin;
+package io.github.skywalker.paxos.admin.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.NetUtil;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Refuses requests that a web page of another site makes in the browser of a user.
@@ -20,36 +24,29 @@ import java.util.Set;
  *   <li>{@code Origin} and {@code Sec-Fetch-Site} say where the request comes from.
  * </ul>
  */
-final class RequestGuard {
+public final class RequestGuard {
+
+  private static final Pattern PORT = Pattern.compile(":[0-9]*$");
 
   private final Set<String> names = new HashSet<>();
 
-  /**
-   * Creates a guard.
-   *
-   * @param nodeHost the host name that other nodes use for this one
-   */
-  RequestGuard(AdminOptions options, String nodeHost) {
-    names.add("localhost");
-    names.add(nodeHost.toLowerCase(Locale.ROOT));
-    names.add(options.address().getHostString().toLowerCase(Locale.ROOT));
-    options.hostNames().forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
+  /** Creates a guard that knows IP addresses, {@code localhost}, and some names. */
+  public RequestGuard(Set<String> hostNames, String... ownNames) {
+    Stream.of(List.of("localhost"), hostNames, List.of(ownNames))
+        .flatMap(Collection::stream)
+        .forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
   }
 
-  /** Returns the reason for refusing a request by the name of the server that it contains. */
-  Optional<String> hostRefusal(HttpHeaders headers) {
-    String host = headers.get(HttpHeaderNames.HOST, "");
-    return headers.getAll(HttpHeaderNames.HOST).size() == 1 && isKnown(nameIn(host))
+  /** Returns the name of the server in a request, if that name is unknown. */
+  public Optional<String> unknownHost(HttpHeaders headers) {
+    String name = nameIn(headers.get(HttpHeaderNames.HOST, ""));
+    return headers.getAll(HttpHeaderNames.HOST).size() == 1 && isKnown(name)
         ? Optional.empty()
-        : Optional.of(
-            "This server is not known as \""
-                + nameIn(host)
-                + "\". Use its IP address, or add the name to AdminOptions.withHostNames, the"
-                + " option --admin-host-names, or the property skywalker.admin.host-names.");
+        : Optional.of(name);
   }
 
   /** Returns the reason for refusing a request that comes from a page of another site. */
-  Optional<String> siteRefusal(HttpHeaders headers) {
+  public Optional<String> siteRefusal(HttpHeaders headers) {
     String host = headers.get(HttpHeaderNames.HOST, "");
     String origin = headers.get(HttpHeaderNames.ORIGIN);
     boolean isForeign = origin != null && !origin.replaceFirst("^https?://", "").equals(host);
@@ -61,7 +58,7 @@ final class RequestGuard {
 
   /** Returns the host in a {@code Host} header, without the port and brackets. */
   private static String nameIn(String host) {
-    String name = host.replaceFirst(":[0-9]*$", "").toLowerCase(Locale.ROOT);
+    String name = PORT.matcher(host).replaceFirst("").toLowerCase(Locale.ROOT);
     return name.startsWith("[") && name.endsWith("]") ? name.substring(1, name.length() - 1) : name;
   }
 

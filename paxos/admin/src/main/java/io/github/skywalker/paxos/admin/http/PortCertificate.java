@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos.admin;
+package io.github.skywalker.paxos.admin.http;
 
 import io.github.skywalker.api.TlsFiles;
 import io.netty.channel.Channel;
@@ -15,19 +15,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The certificate of the server, which follows its files. A connection ends when its certificate is
- * replaced or expires. Thread: the one of the server.
+ * replaced or expires. Thread: any, but one refresh at a time.
  */
 final class PortCertificate {
   private static final Logger log = LoggerFactory.getLogger(PortCertificate.class);
 
-  /** The time between two calls of {@link #refresh}. */
-  static final long REFRESH_SECONDS = 2;
-
+  private final String server;
   private final TlsFiles files;
   private final ChannelGroup connections;
   private @Nullable String loggedProblem;
 
-  PortCertificate(TlsFiles files, ChannelGroup connections) {
+  PortCertificate(String server, TlsFiles files, ChannelGroup connections) {
+    this.server = server;
     this.files = files;
     this.connections = connections;
   }
@@ -55,7 +54,7 @@ final class PortCertificate {
       problem = "refuses all callers: " + files.expiryWarning(Instant.now()).orElse("");
     }
     if (problem != null && !Objects.equals(problem, loggedProblem)) {
-      log.warn("The admin port {}", problem);
+      log.warn("T{} {}", server.substring(1), problem);
     }
     loggedProblem = problem;
     if (hasExpired() || !files.certificate().equals(before)) {

@@ -1,0 +1,105 @@
+package io.github.skywalker.paxos.admin.gateway;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.github.skywalker.api.FeedOptions;
+import io.github.skywalker.api.records.Command;
+import io.github.skywalker.api.records.Query;
+import io.github.skywalker.api.records.RecordCodec;
+import io.github.skywalker.api.records.Refusal;
+import io.github.skywalker.api.records.Service;
+import io.github.skywalker.api.typed.RefusedException;
+import io.github.skywalker.machine.tables.Table;
+import io.github.skywalker.machine.tables.TableMachine;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/** The service of the gateway's tests. */
+public final class Bank extends TableMachine {
+  public static final String TYPE = "bank";
+
+  record Deposit(String owner, long amount) implements Command<Long> {}
+
+  record Withdraw(String owner, long amount) implements Command<Void> {}
+
+  record Balance(String owner) implements Query<Optional<Long>> {}
+
+  record Accounts() implements Query<Integer> {}
+
+  record Echo(String owner, Sample sample) implements Query<Sample> {}
+
+  record TooLittle(long balance) implements Refusal {}
+
+  record Changed(long balance) {}
+
+  enum Colour {
+    RED,
+    GREEN
+  }
+
+  sealed interface Figure {}
+
+  record Circle(double radius) implements Figure {}
+
+  record Square(int side) implements Figure {}
+
+  record Tree(List<Tree> children) {}
+
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  record Sample(
+      BigInteger huge,
+      BigDecimal price,
+      byte[] bytes,
+      UUID id,
+      Instant at,
+      Colour colour,
+      Figure figure,
+      Optional<String> note,
+      Map<String, Long> byName,
+      Map<Integer, Boolean> byNumber,
+      Tree tree) {}
+
+  static final Service SERVICE =
+      Service.of(
+              Deposit.class,
+              Withdraw.class,
+              Balance.class,
+              Accounts.class,
+              Echo.class,
+              TooLittle.class)
+          .withEvents(Changed.class)
+          .withKey("owner");
+
+  private static final RecordCodec<Changed> EVENTS = RecordCodec.of(Changed.class);
+
+  private final Table<String, Long> balances = table("balances", String.class, Long.class);
+
+  public Bank() {
+    super(SERVICE);
+    onCommand(Deposit.class, deposit -> add(deposit.owner, deposit.amount));
+    onVoidCommand(Withdraw.class, withdraw -> add(withdraw.owner, -withdraw.amount));
+    onQuery(Balance.class, query -> balances.get(query.owner));
+    onQuery(Accounts.class, _ -> (int) balances.all().stream().count());
+    onQuery(Echo.class, Echo::sample);
+  }
+
+  @Override
+  public Optional<FeedOptions> feedOptions() {
+    return Optional.of(FeedOptions.DEFAULT);
+  }
+
+  private long add(String owner, long amount) {
+    long before = balances.get(owner).orElse(0L);
+    if (before + amount < 0) {
+      throw RefusedException.of(new TooLittle(before));
+    }
+    balances.put(owner, before + amount);
+    effects().emit(owner.getBytes(UTF_8), EVENTS.encode(new Changed(before + amount)));
+    return before + amount;
+  }
+}
