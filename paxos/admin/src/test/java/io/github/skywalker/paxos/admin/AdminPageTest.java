@@ -136,7 +136,8 @@ final class AdminPageTest {
     browser.await(textOf("problems") + ".includes('Node 3 does not answer.')");
     browser.await(textOf("problems") + ".includes('has been down since ')");
     browser.await(textOf("problems") + ".includes('One more failure stops 24 groups.')");
-    assertEquals(killed, Double.parseDouble(browser.run("return nodes[2].downSince")), 2000);
+    assertEquals(
+        (double) killed, Double.parseDouble(browser.run("return nodes[2].downSince")), 2000);
     picture("2-risk", 1280, 800);
     browser.await(textOf("answering") + " === '2 of 3'");
     browser.await(textOf("nodes") + ".includes('No answer')");

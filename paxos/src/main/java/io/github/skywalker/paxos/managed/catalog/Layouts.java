@@ -5,6 +5,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.paxos.managed.placement.DiskLoad;
 import io.github.skywalker.paxos.managed.placement.Placement;
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.paxos.runtime.changes.Tally;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
 import io.github.skywalker.proto.CatalogGroup;
@@ -185,7 +186,8 @@ public final class Layouts {
             .map(each -> new Layout.Replica(each.node(), each.votes(), each.chosenUpTo()))
             .toList();
     boolean hasMajority =
-        2 * replicas.stream().filter(Layout.Replica::isVoting).count() > replicas.size();
+        Majority.isReached(
+            (int) replicas.stream().filter(Layout.Replica::isVoting).count(), replicas.size());
     long chosen = replicas.stream().mapToLong(Layout.Replica::chosenUpTo).max().orElse(0);
     CatalogMove move = group.getMove();
     long learned =

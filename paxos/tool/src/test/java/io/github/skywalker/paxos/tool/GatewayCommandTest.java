@@ -6,13 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.skywalker.api.Node;
-import io.github.skywalker.api.TestAuthority;
-import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.paxos.ManagedCluster;
 import io.github.skywalker.paxos.admin.gateway.Bank;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.Jvm;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,8 +92,8 @@ final class GatewayCommandTest {
     // Without the classes of the tests, the process lacks those of the service.
     String classPath =
         String.join(
-            java.io.File.pathSeparator,
-            List.of(Jvm.CLASS_PATH.split(java.io.File.pathSeparator)).stream()
+            File.pathSeparator,
+            List.of(Jvm.CLASS_PATH.split(File.pathSeparator)).stream()
                 .filter(entry -> !entry.endsWith("test-classes") && !entry.endsWith("-tests.jar"))
                 .toList());
     gateway =
@@ -116,20 +115,22 @@ final class GatewayCommandTest {
 
   private String curl(String... words) throws Exception {
     List<String> all =
-        new ArrayList<>(List.of("curl", "-sS", "--noproxy", "*", "--oauth2-bearer", TOKEN));
+        new ArrayList<>(
+            List.of("curl", "-sS", "--noproxy", "*", "--ipv4", "--oauth2-bearer", TOKEN));
     all.addAll(List.of(words));
     return run(all);
   }
 
   @Test
   void curlRepeatsACommandOverHttpsAfterAKillOfTheGateway() throws Exception {
-    Path folder = Files.createDirectory(directory.resolve("https"));
-    TlsOptions files = new TestAuthority("web").issueServer(folder, "web", 1);
-    Path https = Files.createDirectory(directory.resolve("folder"));
-    Files.copy(files.certificate(), https.resolve("cert.pem"));
-    Files.copy(files.key(), https.resolve("key.pem"));
-    String ca = Files.copy(files.authority(), https.resolve("ca.pem")).toString();
-    String bank = "https://127.0.0.1:" + port + "/shards/bank";
+    String tls = directory.resolve("web").toString();
+    assertEquals(
+        0,
+        Main.program(null)
+            .execute("certificates", "--dir", tls, "--cluster", "web", "--node", "localhost"));
+    Path https = Path.of(tls, "nodes", "localhost");
+    String ca = https.resolve("ca.pem").toString();
+    String bank = "https://localhost:" + port + "/shards/bank";
     String[] deposit = {
       "--cacert",
       ca,
@@ -181,7 +182,11 @@ final class GatewayCommandTest {
         """
         {"compilerOptions": {"strict": true, "target": "es2022", "module": "nodenext", "outDir": "out", "types": []}}
         """);
-    run(List.of("node", generator.toString(), "-i", "./openapi.json", "-o", "bank"));
+    Files.writeString(
+        directory.resolve("openapi-ts.config.mjs"),
+        "export default {input: './openapi.json', output: {path: 'bank', module: {extension:"
+            + " '.js'}}}");
+    run(List.of("node", generator.toString()));
     Files.writeString(directory.resolve("main.ts"), PROGRAM.formatted(address, TOKEN));
     run(List.of("node", modules.resolve("typescript/bin/tsc").toString()));
 

@@ -150,7 +150,7 @@ public final class GatewayComparison implements Closeable {
     if (connection.read(buffer) < 0) {
       throw new EOFException("The gateway has closed a connection");
     }
-    String answer = new String(buffer.array(), 0, buffer.position(), US_ASCII);
+    String answer = new String(buffer.array(), buffer.arrayOffset(), buffer.position(), US_ASCII);
     int body = answer.indexOf("\r\n\r\n") + 4;
     if (body < 4) {
       return false;

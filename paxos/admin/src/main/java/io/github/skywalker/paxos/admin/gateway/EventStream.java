@@ -80,6 +80,15 @@ final class EventStream {
             sink.send("id: " + event.position() + "\ndata: " + json(event) + "\n\n", false);
           }
 
+          @Override
+          public boolean onRestored(FeedEvent restore) throws IOException, InterruptedException {
+            StringWriter data = new StringWriter();
+            begin(restore, data).endObject();
+            sink.send(
+                "event: restored\nid: " + restore.position() + "\ndata: " + data + "\n\n", true);
+            return true;
+          }
+
           /** An id without data moves the position from which a browser continues. */
           @Override
           public void onProgress(String name, FeedPosition position) throws InterruptedException {
@@ -91,8 +100,8 @@ final class EventStream {
         });
   }
 
-  private String json(FeedEvent event) throws IOException {
-    StringWriter text = new StringWriter();
+  /** Begins an object with the time and the key of an event. */
+  private static JsonWriter begin(FeedEvent event, StringWriter text) throws IOException {
     JsonWriter out = new JsonWriter(text).beginObject();
     out.name("time").value(event.time().toString());
     String key = new String(event.key(), UTF_8);
@@ -101,10 +110,15 @@ final class EventStream {
     } else {
       out.name("keyBase64").value(Base64.getEncoder().encodeToString(event.key()));
     }
-    Endpoint.ServiceName service = call.endpoint().service();
+    return out;
+  }
+
+  private String json(FeedEvent event) throws IOException {
+    StringWriter text = new StringWriter();
+    JsonWriter out = begin(event, text);
     Optional<String> value;
     try {
-      value = valueOf(event, descriptions.find(service, call.client()));
+      value = valueOf(event, descriptions.find(call.endpoint().service(), call.client()));
     } catch (IOException ofLaterVersion) {
       value = valueWithNewTypes(event);
     }

@@ -15,6 +15,7 @@ import io.github.skywalker.paxos.admin.gateway.Endpoint.ServiceName;
 import io.github.skywalker.paxos.admin.gateway.HttpProblem.Kind;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
@@ -75,7 +76,8 @@ record GatewayCalls(Descriptions descriptions, CallerRights rights, boolean hasT
   private CompletableFuture<Answer> command(HttpCall call, ServiceApi api) {
     String name = call.endpoint().request();
     ServiceApi.Encoded command = api.encode(true, name, call.body());
-    ProposeOptions versioned = ProposeOptions.DEFAULT.withRequiredVersion(command.version());
+    ProposeOptions versioned =
+        ProposeOptions.DEFAULT.withRequiredVersion(command.version()).withTrace(traceOf(call));
     ProposeOptions options = requestId(call).map(versioned::withRequestId).orElse(versioned);
     return then(
         target(call, api, command.key(), Action.WRITE),
@@ -89,6 +91,17 @@ record GatewayCalls(Descriptions descriptions, CallerRights rights, boolean hasT
                   return read(
                       call, api, Optional.empty(), types -> types.result(true, name, output));
                 }));
+  }
+
+  /** Returns the headers of W3C Trace Context. */
+  private static Map<String, String> traceOf(HttpCall call) {
+    String parent = call.headers().get("traceparent");
+    String state = parent == null ? null : call.headers().get("tracestate");
+    return parent == null
+        ? Map.of()
+        : state == null
+            ? Map.of("traceparent", parent)
+            : Map.of("traceparent", parent, "tracestate", state);
   }
 
   /** The header is a quoted string by its specification, but most callers omit the quotes. */

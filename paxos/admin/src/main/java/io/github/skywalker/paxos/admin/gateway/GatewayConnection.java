@@ -285,7 +285,8 @@ final class GatewayConnection extends ChannelInboundHandlerAdapter {
           .headers()
           .set(
               ACCESS_CONTROL_ALLOW_HEADERS,
-              "Authorization, Content-Type, Idempotency-Key, Last-Event-ID")
+              "Authorization, Content-Type, Idempotency-Key, Last-Event-ID, traceparent,"
+                  + " tracestate")
           .set(ACCESS_CONTROL_MAX_AGE, 600);
       write(context, empty, true);
       return;

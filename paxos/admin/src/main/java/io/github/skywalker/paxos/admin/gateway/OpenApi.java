@@ -179,8 +179,9 @@ final class OpenApi {
     parameters.add(parameter(EventStream.LAST_EVENT_ID, "header", "Replaces \"after\".", TEXT));
     Map<String, Object> stream =
         content(
-            "Server-sent events. The data of each is a FeedEvent. If the stream cannot continue, it"
-                + " ends with the event \"problem\", whose data is a Problem.",
+            "Server-sent events. The data of each is a FeedEvent. The event \"restored\" has no"
+                + " value: an operator has set its key back, so read that key again. If the stream"
+                + " cannot continue, it ends with the event \"problem\", whose data is a Problem.",
             "text/event-stream",
             reference("FeedEvent"));
     paths.put("/events", object("get", operation("events", parameters, object("200", stream))));

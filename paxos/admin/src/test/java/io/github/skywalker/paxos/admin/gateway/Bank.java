@@ -85,12 +85,16 @@ public final class Bank extends TableMachine {
     onVoidCommand(Withdraw.class, withdraw -> add(withdraw.owner, -withdraw.amount));
     onQuery(Balance.class, query -> balances.get(query.owner));
     onQuery(Accounts.class, _ -> (int) balances.all().stream().count());
-    onQuery(Echo.class, Echo::sample);
+    onQuery(Echo.class, query -> query.sample.colour == Colour.GREEN ? fail() : query.sample);
   }
 
   @Override
   public Optional<FeedOptions> feedOptions() {
     return Optional.of(FeedOptions.DEFAULT);
+  }
+
+  private static Sample fail() {
+    throw new IllegalStateException("green is a fault of this machine");
   }
 
   private long add(String owner, long amount) {

@@ -155,6 +155,12 @@ final class GatewayTest {
   }
 
   @Test
+  void anExceptionOfTheMachineIsAFailure() throws Exception {
+    String green = "{'owner':'a','sample':" + SAMPLE.replace("RED", "GREEN") + "}";
+    assertProblem(500, "failed", second.post("/shards/bank/queries/Echo", green));
+  }
+
+  @Test
   void aWrongRequestIsExplained() throws Exception {
     for (HttpCaller caller : List.of(first, second)) {
       assertDetail(
