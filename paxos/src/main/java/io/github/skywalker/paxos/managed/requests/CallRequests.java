@@ -112,6 +112,10 @@ final class CallRequests {
   }
 
   void describe(Requester from, GroupRequest request, CatalogGroup row, Group group) {
+    if (group.versions().awaitsFirstRaise()) {
+      from.reply(targets.retry(request, row, "the new group is about to store its types"));
+      return;
+    }
     int machine = group.versions().machineOf(request.getMachine());
     Callable<byte[]> read = () -> group.applier().pipeline().typesOf(machine).getBytes(UTF_8);
     CompletableFuture<?> answer = group.reads().libraryRead(ReadConsistency.LINEARIZABLE, read);

@@ -5,17 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.gson.JsonParser;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.paxos.ManagedCluster;
+import io.github.skywalker.paxos.admin.AdminOptions;
+import io.github.skywalker.paxos.admin.AdminServer;
 import io.github.skywalker.paxos.admin.gateway.Bank;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.Jvm;
+import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -164,6 +169,59 @@ final class GatewayCommandTest {
             "--expect100-timeout",
             "60",
             bank + "/commands/Deposit"));
+  }
+
+  @Test
+  void aStreamTellsOfARestoredKey() throws Exception {
+    startGateway();
+    String bank = "http://127.0.0.1:" + port + "/shards/bank";
+    String[] deposit = {"--json", "{\"owner\":\"ann\",\"amount\":5}", bank + "/commands/Deposit"};
+    curl(deposit);
+    curl(deposit);
+    Process stream =
+        new ProcessBuilder(
+                "curl",
+                "-sN",
+                "--noproxy",
+                "*",
+                "--max-time",
+                "120",
+                "--oauth2-bearer",
+                TOKEN,
+                bank + "/events?key=ann&after=oldest")
+            .start();
+    try (AdminServer admin =
+            AdminServer.start(cluster.node(0), AdminOptions.onLoopback(0).withToken(TOKEN));
+        BufferedReader reader = stream.inputReader()) {
+      Iterator<String> lines =
+          reader.lines().filter(line -> line.matches("(data|event):.*")).iterator();
+      String time =
+          JsonParser.parseString(lines.next().substring(5))
+              .getAsJsonObject()
+              .get("time")
+              .getAsString();
+      assertTrue(lines.next().endsWith("{\"balance\":\"10\"}}"));
+
+      int code =
+          Main.program(null)
+              .execute(
+                  "restore-key",
+                  "bank",
+                  "ann",
+                  "--before",
+                  time,
+                  "--yes",
+                  "--admin",
+                  "127.0.0.1:" + admin.address().getPort(),
+                  "--admin-token-file",
+                  directory.resolve("token").toString());
+
+      assertEquals(0, code);
+      assertEquals("event: restored", lines.next());
+      assertTrue(lines.next().endsWith("\"key\":\"ann\"}"));
+    } finally {
+      stream.destroy();
+    }
   }
 
   @Test

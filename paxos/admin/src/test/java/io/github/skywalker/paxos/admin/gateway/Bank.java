@@ -8,6 +8,7 @@ import io.github.skywalker.api.records.Query;
 import io.github.skywalker.api.records.RecordCodec;
 import io.github.skywalker.api.records.Refusal;
 import io.github.skywalker.api.records.Service;
+import io.github.skywalker.api.records.Since;
 import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.machine.tables.Table;
 import io.github.skywalker.machine.tables.TableMachine;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** The service of the gateway's tests. */
 public final class Bank extends TableMachine {
@@ -26,6 +28,9 @@ public final class Bank extends TableMachine {
   record Deposit(String owner, long amount) implements Command<Long> {}
 
   record Withdraw(String owner, long amount) implements Command<Void> {}
+
+  @Since(1)
+  record Close(String owner) implements Command<Void> {}
 
   record Balance(String owner) implements Query<Optional<Long>> {}
 
@@ -64,23 +69,25 @@ public final class Bank extends TableMachine {
       Map<Integer, Boolean> byNumber,
       Tree tree) {}
 
-  static final Service SERVICE =
-      Service.of(
-              Deposit.class,
-              Withdraw.class,
-              Balance.class,
-              Accounts.class,
-              Echo.class,
-              TooLittle.class)
-          .withEvents(Changed.class)
-          .withKey("owner");
+  static final Service SERVICE = serviceWith();
 
   private static final RecordCodec<Changed> EVENTS = RecordCodec.of(Changed.class);
 
   private final Table<String, Long> balances = table("balances", String.class, Long.class);
 
   public Bank() {
-    super(SERVICE);
+    this(SERVICE);
+  }
+
+  /** Returns the machine of the next release, which has a further command. */
+  static Bank next() {
+    Bank bank = new Bank(serviceWith(Close.class));
+    bank.onVoidCommand(Close.class, close -> bank.balances.delete(close.owner));
+    return bank;
+  }
+
+  private Bank(Service service) {
+    super(service);
     onCommand(Deposit.class, deposit -> add(deposit.owner, deposit.amount));
     onVoidCommand(Withdraw.class, withdraw -> add(withdraw.owner, -withdraw.amount));
     onQuery(Balance.class, query -> balances.get(query.owner));
@@ -91,6 +98,20 @@ public final class Bank extends TableMachine {
   @Override
   public Optional<FeedOptions> feedOptions() {
     return Optional.of(FeedOptions.DEFAULT);
+  }
+
+  private static Service serviceWith(Class<?>... additions) {
+    Stream<Class<?>> first =
+        Stream.of(
+            Deposit.class,
+            Withdraw.class,
+            Balance.class,
+            Accounts.class,
+            Echo.class,
+            TooLittle.class);
+    return Service.of(Stream.concat(first, Stream.of(additions)).toArray(Class<?>[]::new))
+        .withEvents(Changed.class)
+        .withKey("owner");
   }
 
   private static Sample fail() {

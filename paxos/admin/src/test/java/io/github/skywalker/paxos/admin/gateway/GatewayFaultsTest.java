@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.client.Client;
 import io.github.skywalker.paxos.ManagedCluster;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -133,6 +136,35 @@ final class GatewayFaultsTest {
       steps.add(() -> cluster.start(place).ready().join());
     }
     assertExactlyOnceDuring(steps);
+  }
+
+  @Test
+  void callsAndEventsFollowTwoSplits() throws Exception {
+    Disturbance split = () -> cluster.catalog(0).splitShards("bank").get(3, TimeUnit.MINUTES);
+
+    assertExactlyOnceDuring(List.of(split, split));
+
+    String counts = caller.call("/shards/bank/queries/Accounts/all", "");
+    List<JsonElement> all = JsonParser.parseString(counts).getAsJsonArray().asList();
+    assertEquals(8, all.size());
+    assertEquals(4, all.stream().mapToInt(JsonElement::getAsInt).sum());
+  }
+
+  @Test
+  void aGatewayLearnsTheCommandsOfANewRelease() throws Exception {
+    String close = "/shards/bank/commands/Close";
+    assertEquals(1, deposit(caller, "ann", "first"));
+    assertProblem(404, "not-found", caller.post(close, "{'owner':'ann'}"));
+
+    cluster.managedOptions =
+        managed -> managed.groupType(Bank.TYPE, group -> group.machine(Bank::next));
+    for (int place = 0; place < 3; place++) {
+      cluster.stop(place);
+      cluster.start(place).ready().join();
+    }
+
+    Await.seconds(60).until(() -> caller.post(close, "{'owner':'ann'}").statusCode() == 204);
+    assertEquals("null", caller.call(BALANCE, "{'owner':'ann'}"));
   }
 
   @Test
