@@ -69,7 +69,7 @@ abstract class TableTypes implements MachineTypes, StoredEntries, Restore.Reads 
         return new Checked(0, Optional.of(position), Optional.empty());
       }
       try {
-        StoredRows.Step step = rows.check(store, position);
+        StoredRows.Step step = rows.check(rows.calls().own(store), position);
         return new Checked(step.rows(), step.next(), Optional.empty());
       } catch (StoredRows.UnfitException unfit) {
         return new Checked(0, Optional.empty(), Optional.ofNullable(unfit.getMessage()));

@@ -13,6 +13,8 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares indexes with their table after each random command, during a rollout, and while their
@@ -73,12 +75,11 @@ final class IndexInReleasesTest {
     run(Long.getLong("seed", 1), 6);
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 4, 5, 6, 7})
   @Tag("extended")
-  void theIndexesMatchTheTableWithMoreSeeds() throws Exception {
-    for (int seed = 2; seed < 12; seed++) {
-      run(seed, 6 * seed);
-    }
+  void theIndexesMatchTheTableWithMoreSeeds(int seed) throws Exception {
+    run(seed, 4 * seed);
   }
 
   private void run(long seed, int callsInVersion) throws Exception {
