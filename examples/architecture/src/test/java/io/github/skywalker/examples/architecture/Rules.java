@@ -73,8 +73,8 @@ final class Rules {
                   + " com.google.gson ch.qos.logback org.bouncycastle"),
           entry(
               "spring",
-              "api api.metrics client coordination paxos paxos.admin org.springframework"
-                  + " net.javacrumbs.shedlock"),
+              "api api.metrics api.records client coordination paxos paxos.admin"
+                  + " org.springframework net.javacrumbs.shedlock"),
           entry("util", GUAVA),
           entry("proto", PROTOBUF),
           entry("storage.disk", "util"),
@@ -95,7 +95,8 @@ final class Rules {
                   + NETTY),
           entry(
               "testkit",
-              "api api.records util proto simulation storage storage.disk network machine paxos"
+              "api api.records api.typed util proto simulation storage storage.disk network machine"
+                  + " paxos"
                   + PROTOBUF));
 
   /**
