@@ -9,6 +9,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.records.ServiceShards;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
 import io.github.skywalker.machine.rocksdb.RocksGroupType;
@@ -87,6 +88,39 @@ class BackupRowsTest {
     assertTrue(run(0, "rows 0 --key ann --backup " + backup).contains("Emma"));
   }
 
+  @Test
+  void eachRowIsShownOnceWhileNewShardsStillStoreThoseOfTheirSiblings() throws Exception {
+    Path backup = directory.resolve("monday");
+    List<String> commands = List.of("tables shop", "rows shop books tenant-3 00007");
+    List<String> expected;
+    try (ManagedCluster cluster = new ManagedCluster(directory, 1)) {
+      cluster.managedOptions =
+          managed -> managed.groupType("shelves", group -> group.machine(Shelves::new));
+      cluster.startFirst(1).node(0).shards("shop").create("shelves", 1, 1).join();
+      ServiceShards shelves = Shelves.SERVICE.on(cluster.node(0).shards("shop"));
+      for (int i = 0; i < 10; i++) {
+        shelves.call(new Shelves.Fill("tenant-" + i, 10_000)).join();
+      }
+      try (AdminServer server =
+          AdminServer.start(cluster.node(0), AdminOptions.onLoopback(0).withToken(TOKEN))) {
+        String access = accessTo(server);
+        assertEquals(2, cluster.catalog(0).splitShards("shop").join());
+        run(0, "backup --to " + backup + access);
+        expected = commands.stream().map(line -> result(line + access)).toList();
+      }
+    }
+    assertTrue(expected.getFirst().matches("(?s).*books +table +100000 .*"), expected::toString);
+    assertTrue(
+        expected.getLast().contains(Shard.of("shop", 2, "tenant-3").group()), expected::toString);
+    assertEquals(
+        expected, commands.stream().map(line -> result(line + " --backup " + backup)).toList());
+  }
+
+  /** Returns the output without the lines on the progress. */
+  private static String result(String line) {
+    return run(0, line).replaceAll("Counted .*\\R", "");
+  }
+
   private String accessTo(AdminServer server) throws IOException {
     return " --admin=127.0.0.1:%s --admin-token-file=%s"
         .formatted(server.address().getPort(), Files.writeString(directory.resolve("t"), TOKEN));
@@ -115,14 +149,14 @@ class BackupRowsTest {
       try (AdminServer server =
           AdminServer.start(cluster.node(0), AdminOptions.onLoopback(0).withToken(TOKEN))) {
         String access = accessTo(server);
-        expected = COMMANDS.stream().map(line -> run(0, line + access)).toList();
+        expected = COMMANDS.stream().map(line -> result(line + access)).toList();
         run(0, "backup --to " + backup + access);
       }
     }
     assertTrue(expected.getFirst().matches("(?s).*books +table +3003 .*"), expected::toString);
     List<String> files = filesOf(backup);
     assertEquals(
-        expected, COMMANDS.stream().map(line -> run(0, line + " --backup " + backup)).toList());
+        expected, COMMANDS.stream().map(line -> result(line + " --backup " + backup)).toList());
     assertEquals(files, filesOf(backup));
 
     assertTrue(run(2, "rows shp --backup " + backup).contains("shop/shard-0-of-4"));

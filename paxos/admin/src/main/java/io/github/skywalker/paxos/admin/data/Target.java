@@ -10,12 +10,15 @@ import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.operations.LayoutRows;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -91,9 +94,20 @@ public record Target(String name, List<Group> groups) {
   public static <G> List<G> select(
       List<G> all, Function<G, String> nameOf, ToIntFunction<G> idOf, String word) {
     Function<G, Optional<Shard>> shardOf = nameOf.andThen(Shard::ofGroup);
+    Set<Shard> shards =
+        all.stream()
+            .flatMap(group -> shardOf.apply(group).stream())
+            .filter(shard -> shard.name().equals(word))
+            .collect(Collectors.toCollection(HashSet::new));
+    // A shard that was split stays in the catalog for a while.
+    for (Shard child : List.copyOf(shards)) {
+      for (int count = child.count(); count % 2 == 0; count /= 2) {
+        shards.remove(new Shard(word, child.index() % (count / 2), count / 2));
+      }
+    }
     return Stream.<Predicate<G>>of(
             group -> nameOf.apply(group).equals(word),
-            group -> shardOf.apply(group).filter(shard -> shard.name().equals(word)).isPresent(),
+            group -> shardOf.apply(group).filter(shards::contains).isPresent(),
             group -> Integer.toString(idOf.applyAsInt(group)).equals(word))
         .map(isNamed ->
             all.stream()
