@@ -191,6 +191,9 @@ class ShardCommandsTest {
     expect(0, "dispute accounts", "No different digests");
     expect(1, "failed-command accounts", "All 4 shards refuse");
     expect(1, "recover-group accounts", "The name of shards selects");
+    expectAll("top accounts");
+    expect(2, "tables accounts", "has no tables");
+    expect(0, "rows accounts --key ann", Shard.of("accounts", 4, "ann").group());
 
     group(SHARDS.get(2)).feed().commit("search", FeedPosition.START).join();
     expect(0, "feed accounts", "search");
