@@ -7,6 +7,7 @@ import java.util.Optional;
  * A table, a set of timers or an index, for the description of a {@link Service}. A machine with
  * tables adds its own ones.
  *
+ * @param kind decides the words of the description
  * @param name the name in the stored keys
  * @param key a class, or a {@link TypeOf#type}; the type of the values of an index
  * @param row empty for timers and indexes

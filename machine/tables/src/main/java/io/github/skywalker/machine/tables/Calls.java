@@ -80,7 +80,15 @@ final class Calls {
     this.scopes = new Scopes(declared);
     this.notes = new KeyNotes(declared);
     this.restores = new RestoreJob(declared, this);
-    this.jobs = Suppliers.memoize(() -> declared.jobs().with(restores));
+    this.jobs =
+        Suppliers.memoize(() ->
+            new Jobs(
+                List.of(
+                    declared.conversion(),
+                    new Deletion(declared),
+                    declared.filling(),
+                    declared.inheritance,
+                    restores)));
   }
 
   Service service() {

@@ -49,7 +49,6 @@ final class Declarations {
   private Service service;
   private Conversion conversion = Conversion.NONE;
   final Inheritance inheritance = new Inheritance(this);
-  private Jobs jobs = Jobs.NONE;
   private volatile boolean isComplete;
 
   Declarations(Class<?> machine, Service service) {
@@ -211,13 +210,6 @@ final class Declarations {
                   .forEach(table -> table.all.forEach(form -> Scopes.requireKeyFirst(key, form))));
       completeIndexes();
       conversion = Conversion.of(stored.values());
-      jobs =
-          new Jobs(
-              List.of(
-                  conversion,
-                  new Deletion(this),
-                  new Filling(List.copyOf(indexes.values()), conversion),
-                  inheritance));
       isComplete = true;
     }
     return service;
@@ -237,9 +229,9 @@ final class Declarations {
         .toList();
   }
 
-  Jobs jobs() {
-    var _ = service();
-    return jobs;
+  Filling filling() {
+    Conversion complete = conversion();
+    return new Filling(List.copyOf(indexes.values()), complete);
   }
 
   private void requireFunctions(

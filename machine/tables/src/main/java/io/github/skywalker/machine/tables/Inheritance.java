@@ -68,7 +68,7 @@ final class Inheritance implements Job {
   }
 
   /** Returns the part for the node. */
-  Splitting splitting(LongSupplier heapBytes) {
+  Splitting splitting(Jobs jobs, LongSupplier heapBytes) {
     return new Splitting() {
       @Override
       public Optional<String> obstacle(int version) {
@@ -83,9 +83,7 @@ final class Inheritance implements Job {
                   + version);
         }
         // Rows from before that version may lack the key.
-        return declared
-            .jobs()
-            .describe()
+        return jobs.describe(declared.conversion())
             .filter(_ -> key.since() > 0)
             .map(work -> "wait for this work: " + work);
       }

@@ -2,10 +2,11 @@ package io.github.skywalker.machine.tables;
 
 import com.google.common.primitives.Longs;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /**
  * Runs the {@link Job}s of a machine in its wake-ups, so that all replicas make each step between
@@ -15,30 +16,24 @@ final class Jobs {
   /** It affects the state, so all releases must agree on it. */
   private static final long PAUSE_MILLIS = 10;
 
-  static final Jobs NONE = new Jobs(List.of());
-
   private final List<Job> all;
 
-  /** Empty unless work remains. Thread: any. */
-  private volatile String shown = "";
+  /** The progress of each job that has work. Thread: any. */
+  private volatile Map<Job, String> shown = Map.of();
 
   Jobs(List<Job> all) {
     this.all = all;
   }
 
-  /** Returns these jobs and a further one. */
-  Jobs with(Job last) {
-    return new Jobs(Stream.concat(all.stream(), Stream.of(last)).toList());
-  }
-
   /** Returns the time of the next steps; empty if no job is pending. */
   Optional<Instant> nextStep(Store stored, int version) {
-    String progress = "";
+    Map<Job, String> progress = Map.of();
     boolean isPending = false;
     for (Job job : all) {
       Optional<String> ofJob = job.describe(stored, version);
       if (ofJob.isPresent()) {
-        progress = progress.isEmpty() ? ofJob.get() : progress + "; " + ofJob.get();
+        progress = new LinkedHashMap<>(progress);
+        progress.put(job, ofJob.get());
         isPending = isPending || job.isPending(stored, version);
       }
     }
@@ -52,7 +47,12 @@ final class Jobs {
 
   /** Describes the progress as of the last call of {@link #nextStep}. Thread: any. */
   Optional<String> describe() {
-    return Optional.of(shown).filter(text -> !text.isEmpty());
+    return Optional.of(String.join("; ", shown.values())).filter(text -> !text.isEmpty());
+  }
+
+  /** Like the other {@code describe}, for one job. */
+  Optional<String> describe(Job job) {
+    return Optional.ofNullable(shown.get(job));
   }
 
   /**

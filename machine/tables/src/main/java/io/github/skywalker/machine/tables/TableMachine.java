@@ -263,7 +263,7 @@ public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Re
 
   @Override
   public final Optional<Splitting> splitting() {
-    return Optional.of(declared.inheritance.splitting(memory::heapBytes));
+    return Optional.of(declared.inheritance.splitting(calls.jobs(), memory::heapBytes));
   }
 
   @Override

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -72,7 +73,7 @@ final class IndexInSplitTest {
   }
 
   /** Returns the work that remains. */
-  private String step(Files machine) throws Exception {
+  private String step(TableMachine machine) throws Exception {
     time = time.plusMillis(10);
     var _ = machine.wakeUpStep(time, Effects.NONE, 9);
     var _ = machine.wakeUpTime();
@@ -139,5 +140,24 @@ final class IndexInSplitTest {
       while (!step(expected).isEmpty()) {}
       assertEquals(BothStores.digestOf(expected), BothStores.digestOf(child));
     }
+  }
+
+  private static final class LaterKey extends TableMachine {
+    LaterKey() {
+      super(Service.of(Leave.class).withKey("tenant", 1));
+      onVoidCommand(Leave.class, _ -> deleteKey());
+      var _ = table(TableHistory.ofTable("without-key", Double.class, Long.class).removedIn(1));
+    }
+  }
+
+  @Test
+  void aShardCannotSplitWhileRowsWithoutAKeyMayRemain() throws Exception {
+    LaterKey machine = new LaterKey();
+    machine.onGroupVersion(1);
+    var _ = machine.wakeUpTime();
+    assertTrue(machine.splitting().orElseThrow().obstacle(1).isPresent());
+
+    assertEquals("", step(machine));
+    assertEquals(Optional.empty(), machine.splitting().orElseThrow().obstacle(1));
   }
 }
