@@ -79,19 +79,26 @@ final class ProcessesTest {
   }
 
   @Test
-  void theSumsStayRightUnderLoadAndKills() throws Exception {
+  void theSumsStayRightFromFourToSixteenShardsUnderLoadAndKills() throws Exception {
     try (Client client = Client.connect(servers.addresses.split(","))) {
       client.shards("files").create("files", 4, 3).join();
       try (Load load = new Load(Request.SERVICE.on(client.shards("files")), 8)) {
-        for (int node = 0; node < 3; node++) {
+        awaitProgress(load);
+        int kills = 0;
+        for (; kills < 4 && !servers.split(16); kills++) {
+          servers.kill(kills % 3);
           awaitProgress(load);
-          servers.kill(node);
-          awaitProgress(load);
-          servers.start(node);
+          servers.start(kills % 3);
           servers.awaitReady();
         }
+        servers.await("16 shards", () -> load.calls() > 0 && servers.split(16));
+        awaitProgress(load);
+
+        assertTrue(kills >= 2, "Each call begins at most one doubling, so each had a kill");
+        assertEquals(16, client.shards("files").count().join());
         Load.Report report = load.finish();
         assertTrue(report.isRight() && report.found().files() > 0, report::toString);
+        System.out.println(kills + " kills. " + report);
       }
     }
     servers.assertNoErrorIsLogged();

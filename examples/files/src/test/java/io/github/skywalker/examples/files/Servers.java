@@ -1,5 +1,7 @@
 package io.github.skywalker.examples.files;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Set;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -68,6 +70,24 @@ final class Servers implements AutoCloseable {
 
   private boolean areAllAlive() {
     return processes.values().stream().allMatch(Process::isAlive);
+  }
+
+  /** Begins or continues a split, and returns whether it has ended. Waits while it is refused. */
+  boolean split(int count) {
+    HttpRequest split =
+        request(0, "/operations/split-shards?name=files&count=" + count)
+            .POST(HttpRequest.BodyPublishers.noBody())
+            .build();
+    AtomicBoolean hasEnded = new AtomicBoolean();
+    await(
+        "a split",
+        () -> {
+          HttpResponse<String> response = send(split);
+          assertTrue(Set.of(200, 503, 504).contains(response.statusCode()), response.body());
+          hasEnded.set(!response.body().contains("\"awaits\""));
+          return response.statusCode() == 200;
+        });
+    return hasEnded.get();
   }
 
   /** Different digests are such an error. */
