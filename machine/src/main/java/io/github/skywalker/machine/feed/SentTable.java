@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -217,7 +218,7 @@ public final class SentTable {
   private void move(Target source, String via, long instance) throws IOException {
     String from = source.state.getTarget();
     SentMessages before = source.state.build();
-    Set<String> oldRows = Set.copyOf(targets.keySet());
+    Set<String> oldRows = new TreeSet<>(targets.keySet());
     Set<Target> changed = new LinkedHashSet<>(List.of(source));
     PackedQueue messages = newQueue();
     messages.takeAll(source.waiting);
