@@ -380,27 +380,24 @@ public interface ClusterControl {
   CompletableFuture<Optional<Dispute>> dispute(int group);
 
   /**
-   * Names the replica whose state is right, and so ends a {@link Dispute}. A running replica with
-   * the same digest keeps its state, unless it or the named one has restarted since that digest.
-   * All others <b>lose theirs</b>, and fetch the right one. A node that is down does so when it
-   * returns, also if it has missed the dispute. Without a dispute, the call replaces the states of
-   * the replicas that are down, or that wait at a command which the named one has executed. The
-   * call first waits until the named replica has written a checkpoint, so that a restart cannot
-   * change its state. Machines without checkpoints execute their logs again instead, and a new
-   * dispute begins if they do not reach the named digest.
+   * Names the replica whose state is right, and so ends a {@link Dispute}, or the wait of replicas
+   * at a command that the named one has executed. The running replicas write checkpoints, and an
+   * entry in the log then names that of this node. All other replicas <b>lose their states</b>, and
+   * load that checkpoint or a later one of the same state. A node that is down does so when it
+   * returns. Machines without checkpoints execute their logs again instead, and a new dispute
+   * begins if they do not reach the named digest.
    *
    * <p>The call can be repeated. If it has named the wrong node, or that node is lost, name another
    * one whose state is not replaced yet.
    *
    * @param group the id of a group of which this node has a full replica
    * @param nodeId the node with the right state
-   * @return {@link Status#OK} when the decision is stored; the transfers follow. {@link
-   *     Status#CONFLICT} if there is nothing to decide, an earlier decision has replaced the named
-   *     state, or the named replica is still empty or its machines have stopped or started again.
-   *     {@link Status#UNAVAILABLE} if that replica does not answer or cannot write the checkpoint,
-   *     or if most members have not heard of the decision yet. {@link Status#INVALID_NODE} if the
-   *     named node is no full member, and has neither a running replica nor a digest in the
-   *     dispute.
+   * @return {@link Status#OK} when the decision is in the log; the transfers follow. {@link
+   *     Status#CONFLICT} if there is nothing to decide, another call has named another node, the
+   *     named replica is empty or its machines have stopped, or the upgrade from 0.8.0 is not
+   *     finalized. {@link Status#UNAVAILABLE} if that replica does not answer, lags or cannot write
+   *     the checkpoint, or if the group has no majority. {@link Status#INVALID_NODE} if the named
+   *     node is no full member, and has no running replica.
    */
   CompletableFuture<ControlResult> resolveDispute(int group, int nodeId);
 

@@ -73,6 +73,11 @@ public record Entry(
   /** The id of an entry whose payload is a {@link Skip}. Rule K3. */
   public static final int SKIP = 8;
 
+  /**
+   * The id of an entry that names the right state in a dispute. No machine executes it. Rule H9.
+   */
+  public static final int DECISION = 9;
+
   private static final byte[] NOTHING = new byte[0];
 
   /** Returns a tombstone. It replaces a cancelled proposal that has the same sequence number. */

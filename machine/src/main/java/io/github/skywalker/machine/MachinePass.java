@@ -58,7 +58,10 @@ record MachinePass(
     for (int i = 0; i < isDue.length; i++) {
       int machine = entries.get(i).machine();
       boolean isBuiltIn =
-          machine == Entry.TIME_RESET || machine == Entry.RAISE_VERSIONS || machine == Entry.SKIP;
+          machine == Entry.TIME_RESET
+              || machine == Entry.RAISE_VERSIONS
+              || machine == Entry.SKIP
+              || machine == Entry.DECISION;
       isDue[i] = commands.verdicts().get(i) == Verdict.EXECUTE && !isBuiltIn;
     }
     return executeDue(commands, owners, isDue, outputs, null);

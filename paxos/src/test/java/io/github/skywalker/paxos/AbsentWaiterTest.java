@@ -223,7 +223,7 @@ final class AbsentWaiterTest {
     assertEquals(report(1).chosenUpTo(), report(1).logInstances());
   }
 
-  /** It knows none of the present members, and their logs no longer show the changes. Rule H17. */
+  /** It knows none of the present members, and their logs no longer show the changes. Rule H10. */
   @Test
   void itFetchesTheNamedStateAfterAllOtherMembersWereReplaced() throws IOException {
     letOneMemberWait();

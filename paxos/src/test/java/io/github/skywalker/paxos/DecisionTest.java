@@ -9,8 +9,8 @@ import io.github.skywalker.api.Address;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.GroupReport.State;
-import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.backup.ManagedRestore;
@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
@@ -159,15 +160,12 @@ final class DecisionTest {
   }
 
   @Test
-  void aKeeperThatRestartsBeforeItLearnsOfTheDecisionFetchesTheNamedState() throws IOException {
+  void aReplicaThatRestartsBeforeItLearnsOfTheDecisionFetchesTheNamedState() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory)) {
       HookedWorld world = lab.hook(1);
       outvoteThirdAndEndComparisons(lab);
-      world.drops =
-          message ->
-              message.getDecision().getRound() > 0
-                  || message.getMachinesAsked().getDispute().getDecision().getRound() > 0
-                  || message.getMachinesTold().getDispute().getDecision().getRound() > 0;
+      lab.moveMasterTo(0);
+      world.drops = message -> message.getGroup() == lab.group;
       assertEquals(Status.OK, lab.resolve(0, 0).status());
 
       lab.hook(1);
@@ -176,7 +174,7 @@ final class DecisionTest {
   }
 
   @Test
-  void aKeeperThatRestartsWithoutACheckpointOfTheNamedStateFetchesIt() throws IOException {
+  void aReplicaThatCannotSaveItsStateHoldsNoDecisionUp() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory, 1000)) {
       outvoteThirdAndEndComparisons(lab);
       lab.uncapturing.add(1);
@@ -190,52 +188,84 @@ final class DecisionTest {
   }
 
   @Test
-  void aKeeperRepeatsAFailedCheckpointAndNeedsNoRepairAfterALaterRestart() throws IOException {
+  void aReplicaThatHasOnlyTheNamedCheckpointNeedsNoRepairAfterARestart() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory)) {
       outvoteThird(lab);
       lab.uncapturing.add(1);
-      assertEquals(Status.OK, lab.resolve(0, 0).status());
-      awaitRepair(lab, 2);
-      lab.uncapturing.clear();
-      VirtualBed.pass(Duration.ofSeconds(15));
+      CompletableFuture<ControlResult> call = namePinned(lab, 0);
+      lab.uncapturing.add(0);
+      assertEquals(Status.OK, call.join().status());
+      awaitRepair(lab, 1);
+      assertEquals(lab.report(0).checkpointInstance(), lab.report(1).checkpointInstance());
 
-      restartAndAwait(lab, 1);
-      assertEquals(24, lab.read(1));
-      assertEquals(0, lab.repairs(1));
+      for (int place = 0; place < 2; place++) {
+        restartAndAwait(lab, place);
+        assertEquals(24, lab.read(place));
+        assertEquals(0, lab.repairs(place));
+      }
     }
   }
 
+  /** Names a node, and returns when it has its checkpoint. */
+  private static CompletableFuture<ControlResult> namePinned(FaultyCounters lab, int place) {
+    long before = lab.report(place).checkpointInstance();
+    CompletableFuture<ControlResult> call =
+        lab.cluster.node(place).control().resolveDispute(lab.group, lab.cluster.id(place));
+    while (lab.report(place).checkpointInstance() == before) {
+      VirtualBed.step();
+    }
+    return call;
+  }
+
+  /** The others have later checkpoints of their own, and the named replica writes none. */
   @Test
-  void aKeeperThatLagsAtTheDecisionNeedsNoRepairAfterALaterRestart() throws IOException {
+  void theOthersGoBackToTheNamedCheckpointIfItsReplicaThrowsBeforeTheEntry() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory)) {
-      List<HookedWorld> worlds = List.of(lab.hook(0), lab.hook(1));
+      HookedWorld world = lab.hook(1);
       outvoteThird(lab);
-      Wait.seconds(30)
-          .until(() ->
-              LocalReplica.of(lab.cluster.node(0), lab.group).isMaster()
-                  || LocalReplica.of(lab.cluster.node(1), lab.group).isMaster());
-      int named = LocalReplica.of(lab.cluster.node(0), lab.group).isMaster() ? 0 : 1;
-      int slow = 1 - named;
-      worlds.get(slow).drops =
-          message ->
-              message.getGroup() == lab.group
-                  && (message.hasAccept() || message.hasChosen() || message.hasLearned());
-      lab.cluster.node(named).group("g").propose(new byte[1]).join();
-      assertTrue(lab.report(slow).chosenUpTo() < lab.report(named).chosenUpTo());
-      assertEquals(Status.OK, lab.resolve(named, named).status());
-      worlds.get(slow).drops = message -> false;
-      lab.awaitCounts(25, 25, 25);
+      lab.throwing.add(2);
+      SlowLoops held = new SlowLoops();
+      held.take(world, "checkpoint");
+      CompletableFuture<ControlResult> call = namePinned(lab, 2);
       VirtualBed.pass(Duration.ofSeconds(1));
-      assertEquals(0, lab.repairs(slow));
+      lab.write("bad", 1);
+      lab.await(2, State.WAITING);
+      lab.cluster.node(0).control().local().checkpoint(lab.group).join();
+      assertTrue(lab.report(0).checkpointInstance() > lab.report(2).checkpointInstance());
+      held.giveBack(world);
 
-      restartAndAwait(lab, slow);
-      assertEquals(25, lab.read(slow));
-      assertEquals(0, lab.repairs(slow));
+      assertEquals(Status.OK, call.join().status());
+
+      awaitRepair(lab, 0);
+      awaitRepair(lab, 1);
+      assertEquals(13, lab.read(0));
+      restartAndAwait(lab, 0);
+      lab.throwing.clear();
+      lab.awaitCounts(13, 13, 13);
+    }
+  }
+
+  /** The log orders the calls, and the last entry counts. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void callsThatOverlapEndWithOneState(int second) throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      outvoteThird(lab);
+
+      var first = lab.cluster.node(0).control().resolveDispute(lab.group, lab.cluster.id(0));
+      var other = lab.cluster.node(1).control().resolveDispute(lab.group, lab.cluster.id(second));
+
+      assertTrue(first.join().status() == Status.OK || other.join().status() == Status.OK);
+      other.join();
+      List.of(0, 1, 2).forEach(place -> lab.await(place, State.SERVING));
+      long count = second == 0 ? 24 : lab.read(0);
+      lab.awaitCounts(count, count, count);
+      assertNoDisputeBegins(lab);
     }
   }
 
   @Test
-  void theNamedStateOutlastsRestartsOfAllKeepersRightAfterTheDecision() throws IOException {
+  void theNamedStateOutlastsRestartsRightAfterTheDecision() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory)) {
       outvoteThirdAndEndComparisons(lab);
       lab.uncapturing.add(1);
@@ -247,19 +277,6 @@ final class DecisionTest {
 
       lab.awaitCounts(24, 24, 24);
       assertEquals(0, lab.repairs(0));
-    }
-  }
-
-  @Test
-  void aReplicaWithTheNamedDigestKeepsItsState() throws IOException {
-    try (FaultyCounters lab = new FaultyCounters(directory)) {
-      outvoteThird(lab);
-      assertEquals(Status.OK, lab.resolve(2, 0).status());
-      awaitRepair(lab, 2);
-      restartAndAwait(lab, 1);
-
-      lab.awaitCounts(24, 24, 24);
-      assertEquals(List.of(0L, 0L), List.of(lab.repairs(0), lab.repairs(1)));
     }
   }
 
@@ -321,7 +338,10 @@ final class DecisionTest {
     }
   }
 
-  /** The overruled node has missed the decision, or has not fetched the named state yet. */
+  /**
+   * The overruled node has missed the decision, or has not fetched the named state yet. The entry
+   * is in the recovered log, and names a node of the former cluster.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aRecoveryFromTheDirectoriesHasTheNamedState(boolean wasDown) throws IOException {
@@ -333,9 +353,12 @@ final class DecisionTest {
       if (wasDown) {
         lab.cluster.stop(2);
       }
-      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      CompletableFuture<ControlResult> call = namePinned(lab, 0);
+      lab.uncapturing.add(0);
+      assertEquals(Status.OK, call.join().status());
       VirtualBed.pass(Duration.ofSeconds(1));
       lab.cluster.close();
+      lab.uncapturing.clear();
 
       List<Path> remaining = List.of(lab.cluster.dataDirectory(2), lab.cluster.dataDirectory(0));
       List<Member> members = new ArrayList<>();
@@ -368,7 +391,7 @@ final class DecisionTest {
       world.loses =
           message ->
               message.hasPiece()
-                  || message.getMachinesTold().getDispute().getDecision().getRound() > 0;
+                  || message.getMachinesTold().getDispute().getDecision().getInstance() > 0;
 
       assertEquals(Status.UNAVAILABLE, lab.resolve(0, 2).status());
       lab.cluster.stop(2);
@@ -419,7 +442,7 @@ final class DecisionTest {
   }
 
   @Test
-  void aKeeperRestartsWithTheNamedStateThatItsLogNoLongerYields() throws IOException {
+  void aReplicaRestartsWithTheNamedStateThatItsLogNoLongerYields() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory)) {
       outvoteThird(lab);
       assertEquals(Status.OK, lab.resolve(0, 0).status());
@@ -476,7 +499,8 @@ final class DecisionTest {
       assertEquals(Status.OK, lab.resolve(0, 0).status());
 
       lab.cluster.catalog(0).setReplicas("g", 4).join();
-      lab.await(3, State.REBUILDING);
+      VirtualBed.pass(Duration.ofSeconds(5));
+      assertFalse(lab.report(0).membership().contains(lab.cluster.id(3)));
 
       named.loses = message -> false;
       lab.uncapturing.clear();
@@ -524,20 +548,23 @@ final class DecisionTest {
   }
 
   @Test
-  void aNewMemberDoesNotServeTheLogOfAnOverruledOne() throws IOException {
+  void theMembersStayUntilMostOfThemHaveTheNamedState() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory, 1000)) {
       lab.start(3);
       lab.cluster.node(3).ready().join();
       outvoteThird(lab);
-      lab.doubling.add(3);
+      HookedWorld world = lab.hook(2);
+      world.loses = message -> message.hasPiece();
       assertEquals(Status.OK, lab.resolve(0, 2).status());
-      lab.cluster.stop(2);
+      Membership members = lab.report(0).membership();
 
-      lab.cluster.catalog(0).setReplicas("g", 4).join();
-      lab.await(3, State.REBUILDING);
+      lab.cluster.catalog(0).drain(lab.cluster.id(2)).join();
+      Wait.slowly(10, "the same members")
+          .throughout(() -> lab.report(0).membership().equals(members));
+      assertFalse(lab.cluster.node(3).groups().contains(lab.group));
 
-      lab.start(2);
-      Wait.seconds(90).until(() -> lab.report(3).membership().contains(lab.cluster.id(3)));
+      world.loses = message -> false;
+      Wait.seconds(90).until(() -> lab.report(0).membership().contains(lab.cluster.id(3)));
       assertEquals(12, lab.read(3));
     }
   }
@@ -656,14 +683,15 @@ final class DecisionTest {
   }
 
   @Test
-  void withoutDifferentDigestsOnlyTheReplicaThatWaitsLosesItsState() throws IOException {
+  void withoutDifferentDigestsADecisionRepairsTheReplicaThatWaits() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory)) {
       lab.throwing.add(1);
       lab.cluster.node(0).group("g").propose("bad".getBytes(UTF_8)).join();
       lab.await(1, State.WAITING);
       assertEquals(Status.OK, lab.resolve(0, 0).status());
       awaitRepair(lab, 1);
-      assertEquals(List.of(0L, 1L, 0L), List.of(lab.repairs(0), lab.repairs(1), lab.repairs(2)));
+      lab.awaitCounts(1, 1, 1);
+      assertEquals(0, lab.repairs(0));
     }
   }
 }

@@ -186,7 +186,7 @@ final class DisputeTest {
 
       ControlResult refused = lab.resolve(2, 2);
 
-      assertEquals(Status.CONFLICT, refused.status());
+      assertEquals(Status.UNAVAILABLE, refused.status());
       assertTrue(refused.detail().contains("no member has"), refused.detail());
       senders.forEach(world -> world.loses = message -> false);
       lab.awaitCounts(94, 94, 94);

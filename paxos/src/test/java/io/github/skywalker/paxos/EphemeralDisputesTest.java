@@ -18,7 +18,6 @@ import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.proto.Envelope;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -376,40 +375,14 @@ final class EphemeralDisputesTest {
         .throughout(() -> !corrected.health().toString().contains("Start the members"));
   }
 
-  /** The members have passed the last checkpoint of the follower, so they cannot take that. */
   @Test
-  void theHealthLeadsBackToServiceIfTheNamedReplicaIsAFollowerThatWaits() throws IOException {
-    HookedWorld world = followInDispute();
-    world.drops = message -> message.getGroup() == lab.group && carriesValues(message);
-    lab.throwing.add(3);
-    lab.write("bad", 1);
-    assertEquals(Status.OK, lab.resolve(0, 3).status());
-    world.drops = message -> false;
-    lab.await(3, State.WAITING);
-
-    Node member = lab.cluster.node(1);
-    awaitHealth(member, "make it a member");
-    assertFalse(member.health().toString().contains(Remedy.RESTORE.advice));
-    lab.cluster.catalog(1).moveReplica("g", lab.cluster.id(0), lab.cluster.id(3)).join();
-    assertMembers(1, 2, 3);
-    awaitHealth(member, Remedy.CORRECT_MACHINE.advice);
-    startAndAwait(4);
-    lab.cluster.stop(3);
-
-    lab.await(1, State.SERVING);
-    assertEquals(12, lab.read(1));
-  }
-
-  @Test
-  void theHealthNamesNoStepWhileTheMembersFetchTheStateOfAFollower() throws IOException {
+  void theHealthAdvisesNoRestoreWhileTheMembersFetchTheStateOfAFollower() throws IOException {
     HookedWorld world = followInDispute();
     world.loses = message -> message.getGroup() == lab.group && message.hasPiece();
     assertEquals(Status.OK, lab.resolve(0, 3).status());
     List.of(0, 1, 2).forEach(place -> lab.await(place, State.REBUILDING));
-    VirtualBed.pass(Duration.ofSeconds(1));
 
-    Wait.slowly(3, "no advice")
-        .throughout(() -> !lab.cluster.node(1).health().toString().contains("serves nothing"));
+    awaitHealth(lab.cluster.node(1), Remedy.AWAIT_NAMED_STATE.advice);
     world.loses = message -> false;
     lab.await(1, State.SERVING);
     assertEquals(11, lab.read(1));
@@ -434,10 +407,6 @@ final class EphemeralDisputesTest {
     lab.await(3, State.SERVING);
     lab.await(1, State.SERVING);
     assertEquals(21, lab.read(1));
-  }
-
-  private static boolean carriesValues(Envelope message) {
-    return message.hasLearned() || message.hasChosen() || message.hasAccept();
   }
 
   /** Gives place 3 a state without a digest, so a decision for it overrules all members. */
@@ -498,7 +467,7 @@ final class EphemeralDisputesTest {
 
   /**
    * A new replica that gets the log from the witness needs the named state, and no member runs that
-   * could write a checkpoint. Rule H17.
+   * could write a checkpoint. Rule H10.
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

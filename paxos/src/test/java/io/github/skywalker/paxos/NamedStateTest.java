@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** After a decision, no replica serves another state than the named one. Rules H11 to H14. */
+/** After a decision, no replica serves another state than the named one. Rules H9 to H11. */
 @VirtualTime
 @Tag("extended")
 final class NamedStateTest {

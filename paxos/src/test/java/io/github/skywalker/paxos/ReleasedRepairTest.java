@@ -6,7 +6,9 @@ import static io.github.skywalker.paxos.ReleasedRepairWriter.FAULTY;
 import static io.github.skywalker.paxos.ReleasedRepairWriter.VALUES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Dispute;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.GroupType;
@@ -116,11 +118,34 @@ final class ReleasedRepairTest {
                 == GroupReport.State.DISPUTED);
 
     int right = cluster.node(0).self().nodeId();
+    ControlResult early = cluster.node(0).control().resolveDispute(group, right).join();
+    assertEquals(Status.CONFLICT, early.status());
+    assertTrue(early.detail().contains("finalize-upgrade"), early.detail());
+    cluster.node(0).control().finalizeUpgrade().join();
     assertEquals(Status.OK, cluster.node(0).control().resolveDispute(group, right).join().status());
 
     Wait.seconds(30).until(() -> cluster.node(FAULTY).control().dispute(group).join().isEmpty());
     Wait.seconds(30).until(() -> machines.get(group).values().equals(values(DIFFERENT, VALUES)));
     cluster.stop(1);
+    assertServes(FAULTY, DIFFERENT);
+  }
+
+  /** The dispute keeps the lost node in the group, and the decision needs the finalization. */
+  @ParameterizedTest
+  @MethodSource("releasesWithDisputes")
+  void aDisputeCanBeEndedAfterTheLossOfAMember(Path release) throws IOException {
+    startIntactNodes(release);
+    int group = cluster.catalog(0).findGroup(DIFFERENT).join();
+    startFaultyNode(group);
+    cluster.loseDisk(FAULTY);
+    start(FAULTY, machines);
+    Wait.seconds(30).until(() -> cluster.catalog(0).layout().nodes().size() == 4);
+
+    cluster.node(0).control().finalizeUpgrade().join();
+
+    int right = cluster.node(0).self().nodeId();
+    assertEquals(Status.OK, cluster.node(0).control().resolveDispute(group, right).join().status());
+    cluster.node(FAULTY).ready().join();
     assertServes(FAULTY, DIFFERENT);
   }
 

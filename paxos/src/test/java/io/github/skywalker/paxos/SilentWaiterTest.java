@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupReport.State;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,6 +91,29 @@ final class SilentWaiterTest {
       assertFalse(lab.cluster.node(3).groups().contains(lab.group));
 
       assertEquals(Status.OK, lab.resolve(1, 2).status());
+      awaitRemoval(lab, waiter);
+      awaitWarning(lab, 2, false);
+    }
+  }
+
+  @Test
+  void aWaitThatHasEndedWhileAMemberWasDownBlocksNoReplacement() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      int waiter = stopWaitingNode(lab);
+      awaitWarning(lab, 2, true);
+      lab.cluster.stop(2);
+      lab.throwing.clear();
+      lab.start(0);
+      lab.write("x", 1);
+      awaitWarning(lab, 1, false);
+      VirtualBed.pass(Duration.ofSeconds(3)); // The next survey ends the wait.
+      lab.cluster.stop(0);
+      lab.restart(1);
+
+      lab.start(2);
+      lab.start(3);
+
+      lab.await(1, State.SERVING);
       awaitRemoval(lab, waiter);
       awaitWarning(lab, 2, false);
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Machines of a static group throw at a command that another replica executes. Rules H2 to H6. */
+/** Machines of a static group throw at a command that another replica executes. Rules H1 to H5. */
 @VirtualTime
 final class StaticRepairTest {
 

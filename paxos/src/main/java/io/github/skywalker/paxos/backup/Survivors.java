@@ -8,6 +8,8 @@ import io.github.skywalker.paxos.group.copy.SavedGroup.SavedCheckpoint;
 import io.github.skywalker.paxos.group.copy.SurvivingNode;
 import io.github.skywalker.paxos.group.copy.ValueConverter;
 import io.github.skywalker.paxos.group.copy.Vote;
+import io.github.skywalker.paxos.protocol.life.Decision;
+import io.github.skywalker.paxos.protocol.life.DisputeState;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
 import io.github.skywalker.storage.disk.DamagedException;
 import java.io.IOException;
@@ -136,10 +138,20 @@ final class Survivors implements SavedSource {
     return text.toString();
   }
 
+  private Decision lastDecision(int group) throws IOException {
+    Decision last = Decision.NONE;
+    for (SurvivingNode node : nodes) {
+      Decision its = node.dispute(group).decision();
+      last = its.supersedes(last) || (!last.isInLog() && its.round() > last.round()) ? its : last;
+    }
+    return last;
+  }
+
   private void add(int group) throws IOException {
     List<SurvivingNode> hosts = new ArrayList<>();
     SavedCheckpoint checkpoint = null;
-    int round = 0;
+    Decision last = lastDecision(group);
+    boolean isNamed = false;
     Membership founding = LogRecordCodec.NO_FOUNDERS;
     long cleanedUpTo = Long.MAX_VALUE;
     for (SurvivingNode node : nodes) {
@@ -152,11 +164,15 @@ final class Survivors implements SavedSource {
       SavedCheckpoint found = node.isWitness() ? null : node.checkpoint(group);
       boolean hasState =
           !node.isWitness() && instanceOf(found) >= node.records().cleanedUpTo(group);
-      int itsRound = hasState ? node.decisionRound(group) : 0;
-      // A newer checkpoint may hold a state that a decision has overruled. Rule H18.
-      if (itsRound > round || (itsRound == round && instanceOf(found) > instanceOf(checkpoint))) {
+      DisputeState stored = node.dispute(group);
+      boolean hasNamed =
+          hasState
+              && ((last.isInLog() && instanceOf(found) >= last.instance())
+                  || (stored.decision().equals(last) && !stored.isOverruled()));
+      // A newer checkpoint may hold a state that a decision has overruled. Rule H10.
+      if (hasNamed == isNamed ? instanceOf(found) > instanceOf(checkpoint) : hasNamed) {
         checkpoint = found;
-        round = itsRound;
+        isNamed = hasNamed;
       }
       if (state != null && founding.members().isEmpty()) {
         founding = state.founding();

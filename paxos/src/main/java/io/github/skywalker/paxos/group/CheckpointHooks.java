@@ -18,7 +18,6 @@ import io.github.skywalker.paxos.group.checkpoint.TrialTurns;
 import io.github.skywalker.paxos.group.log.ReplicaLog;
 import io.github.skywalker.paxos.group.proposals.Proposals;
 import io.github.skywalker.paxos.group.services.NodeServices;
-import io.github.skywalker.paxos.group.status.DisputeCodec;
 import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.paxos.group.status.ReplicaStatus;
 import io.github.skywalker.paxos.group.survey.StoredWaits;
@@ -111,7 +110,6 @@ record CheckpointHooks(
         services.resources().options().maxFrameBytes() / 2,
         damage -> life.post(faultOf(damage)),
         this::offersStateTo,
-        () -> DisputeCodec.write(life.view().dispute().decision()),
         context.isWitness(),
         node ->
             context.options().id() != Catalog.GROUP && services.peers().grants().isWitness(node));

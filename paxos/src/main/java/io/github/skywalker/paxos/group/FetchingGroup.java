@@ -9,7 +9,6 @@ import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.paxos.group.status.ReplicaStatus;
 import io.github.skywalker.paxos.protocol.core.Event;
-import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import java.util.OptionalInt;
@@ -70,7 +69,7 @@ record FetchingGroup(
   public boolean accepts(int peer) {
     boolean isEmpty = status.view().chosenUpTo() == 0;
     int predecessor = services.facts().predecessorOf(context.node(), id());
-    return life.view().acceptsStateOf(peer, peer == predecessor, isEmpty) && hasReplayed();
+    return life.view().acceptsState(peer == predecessor, isEmpty) && hasReplayed();
   }
 
   /**
@@ -84,13 +83,13 @@ record FetchingGroup(
   }
 
   @Override
-  public Decision decision() {
-    return life.view().dispute().decision();
+  public boolean mayBeRight(long instance, int checksum) {
+    return life.view().admits(instance, checksum);
   }
 
   @Override
   public void completed(int peer) {
-    if (decision().round() > 0) {
+    if (life.view().dispute().isOverruled()) {
       life.stepAtOnce(new LifeEvent.StateComplete(peer));
     }
   }
@@ -106,9 +105,9 @@ record FetchingGroup(
   }
 
   @Override
-  public void install(int peer, GroupImage image, OptionalInt lastChecksum) {
+  public void install(int peer, GroupImage image, int checksum, OptionalInt lastChecksum) {
     core.accept(new Event.Install(peer, image, lastChecksum));
-    life.post(new LifeEvent.StateReceived(image.instance()));
+    life.post(new LifeEvent.StateReceived(image.instance(), checksum));
   }
 
   @Override

@@ -432,7 +432,7 @@ public final class Group {
   }
 
   public Disputes disputes() {
-    return new Disputes(parts, kept);
+    return new Disputes(parts);
   }
 
   public FailedCommands failedCommands() {

@@ -170,8 +170,7 @@ public final class GroupCopies {
     boolean isWorse =
         told.isIntact()
             ? heard.condition() == StateCondition.HANGS || heard.condition().isInDispute()
-            : told.condition() == StateCondition.WAITING
-                && heard.condition() == StateCondition.FAULTY;
+            : told.condition() == StateCondition.WAITING && heard.condition().isOutdated();
     return isWorse ? heard : told;
   }
 

@@ -72,7 +72,7 @@ final class GroupHandlers {
     held.handle(this::exchanged, MessageCase.CONFIRMATIONS);
     handle(this::toReplica, ofReplicas());
     handle(
-        (group, node, message) -> toTransfers(transfers, group, node, message),
+        (group, node, message) -> transfers.received(group, node, message),
         MessageCase.CHECKPOINT_OFFER,
         MessageCase.PIECE_WANTED,
         MessageCase.PIECE,
@@ -178,25 +178,6 @@ final class GroupHandlers {
     }
   }
 
-  /** An offer tells a new replica the last decision before that replica has a state. Rule H14. */
-  private void toTransfers(CheckpointTransfers transfers, Group group, int node, Envelope message)
-      throws MalformedMessageException {
-    Runnable news = group.survey().newsIn(message);
-    if (news == null) {
-      transfers.received(group, node, message);
-      return;
-    }
-    if (dropsRepairForLog(group, node)) {
-      return;
-    }
-    Runnable inOrder =
-        () -> {
-          news.run();
-          transfers.received(group, node, message);
-        };
-    resources.loops().mailboxOf(group.id()).offer(node, Mailbox.cost(message), inOrder);
-  }
-
   private void toSurvey(Group group, int node, Envelope message) throws MalformedMessageException {
     if (dropsRepairForLog(group, node)) {
       return;
@@ -232,8 +213,8 @@ final class GroupHandlers {
   }
 
   /**
-   * A survey, or an offer with a decision, can make the replica write. But both also precede the
-   * deletion of a state that has filled the disk. Rules Q3, H5.
+   * A survey can make the replica write. But it also precedes the deletion of a state that has
+   * filled the disk. Rules Q3, H5.
    */
   private boolean dropsRepairForLog(Group group, int node) {
     boolean mayFreeSpace =
@@ -276,7 +257,7 @@ final class GroupHandlers {
     peers.directory.received(group.readOnly(), node, message);
   }
 
-  /** Digests can begin a survey or a dispute, and so cause writes. Rule Q3. */
+  /** Digests can begin a dispute, and so cause writes. Rule Q3. */
   private void toComparison(Group group, int node, Envelope message) {
     if (dropsForLog(node)) {
       return;
@@ -285,11 +266,6 @@ final class GroupHandlers {
     if (digests.getWanted() > 0) {
       group.comparisons().asked(digests.getWanted(), digests.getIsUrgent());
     } else if (!group.isWitness()) {
-      Mailbox mailbox = resources.loops().mailboxOf(group.id());
-      group
-          .survey()
-          .compareRound(
-              digests.getRound(), task -> mailbox.offer(node, Mailbox.cost(message), task));
       peers.comparison.received(
           group.id(), node, digests, Set.copyOf(group.status().roles().full()));
       group.comparisons().resume(); // Frees the digests later.

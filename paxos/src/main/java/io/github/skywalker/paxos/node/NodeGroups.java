@@ -23,7 +23,6 @@ import io.github.skywalker.paxos.group.log.CatchUpServer;
 import io.github.skywalker.paxos.group.proposals.ProposalCheck;
 import io.github.skywalker.paxos.group.proposals.ResultCounter;
 import io.github.skywalker.paxos.group.services.Announcer;
-import io.github.skywalker.paxos.group.services.CatalogFacts;
 import io.github.skywalker.paxos.group.services.ChosenVotes;
 import io.github.skywalker.paxos.group.services.GroupChanges;
 import io.github.skywalker.paxos.group.services.NodeServices;
@@ -42,7 +41,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
@@ -101,7 +99,7 @@ public final class NodeGroups {
             new Changes(),
             new ResultCounter(options.observer()),
             probe,
-            new AtomicReference<>(CatalogFacts.NONE));
+            peers.catalog);
     this.space = new VolumeKeeper(services, open, this::announceFullDisk);
     this.monitors =
         new NodeMonitors(services, peers, readOnly, witnessLog, space, this::clockWarnings);

@@ -14,6 +14,7 @@ import io.github.skywalker.paxos.controllers.time.SteadyClock;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.digest.DigestWork;
 import io.github.skywalker.paxos.group.digest.StateComparison;
+import io.github.skywalker.paxos.group.services.CatalogFacts;
 import io.github.skywalker.paxos.managed.JoinedCluster;
 import io.github.skywalker.paxos.node.peers.FormatUpgrade;
 import io.github.skywalker.paxos.node.peers.OpenCalls;
@@ -43,6 +44,7 @@ import java.util.Collection;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The second stage of a node: its network, the admission of other nodes, and its knowledge of them.
@@ -65,6 +67,7 @@ public final class NodePeers {
   public final FormatUpgrade formatUpgrade;
   public final PeerDirectory directory;
   final StoredLease storedLease;
+  final AtomicReference<CatalogFacts> catalog = new AtomicReference<>(CatalogFacts.NONE);
   public final Grants grants;
   final SteadyClock steadyClock;
   public final WallClocks clocks;
@@ -144,7 +147,8 @@ public final class NodePeers {
               network,
               calls,
               directory,
-              Collections2.transform(groups, Group::readOnly));
+              Collections2.transform(groups, Group::readOnly),
+              node -> catalog.get().hasLostState(node, true));
       this.sending =
           new PacedQueue(loops.slowTasks(), clock, loops.work(), options.catchUpBytesPerSecond());
       this.comparison =

@@ -40,13 +40,12 @@ final class DisputeOperations {
             .onFullNodes()
             .previewedBy(report)
             .warns(
-                "Each replica of group {group} that lacks the digest of node {id}, or waits at a"
-                    + " command that it has executed, will lose its state, and get that of node"
+                "Each other replica of group {group} will lose its state, and get that of node"
                     + " {id}.")
             .shows((request, rows) ->
                 Views.ifOk(
                     rows,
-                    "The decision is stored. \"status\" shows the replicas that still fetch the"
+                    "The decision is in the log. \"status\" shows the replicas that still fetch the"
                         + " state."))
             .complains((request, rows) -> Views.refusals(rows, "The dispute is not resolved")));
   }

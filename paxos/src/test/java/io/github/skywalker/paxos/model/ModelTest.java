@@ -168,7 +168,9 @@ class ModelTest {
       boolean violates = run.expected() == ModelRun.Expected.VIOLATES;
       boolean reaches = run.violated().startsWith("Reach");
       String kind =
-          run.name().replaceFirst("^(?:lease|failover|read|fifo|differ)_", "").split("_", 2)[0];
+          run.name()
+              .replaceFirst("^(?:lease|failover|read|fifo|differ|decision)_", "")
+              .split("_", 2)[0];
       boolean fits =
           switch (kind) {
             case "fix" -> !violates;

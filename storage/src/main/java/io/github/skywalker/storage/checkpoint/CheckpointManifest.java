@@ -158,6 +158,12 @@ public record CheckpointManifest(int group, long instance, byte[] state, List<It
     return bytes.toByteArray();
   }
 
+  /** Returns the checksum that ends the encoding. It covers the checksums of all files. */
+  public int checksum() {
+    byte[] bytes = encode();
+    return Checksum.of(bytes, bytes.length - Integer.BYTES);
+  }
+
   /**
    * Reads the result of {@link #encode}.
    *

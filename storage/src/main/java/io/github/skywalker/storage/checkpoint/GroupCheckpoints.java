@@ -81,8 +81,13 @@ public final class GroupCheckpoints {
   private volatile boolean isPathDurable;
 
   private record CheckpointSize(
-      long instance, long bytes, long copiedBytes, long eventBytes, boolean hasImmutableFiles) {
-    static final CheckpointSize NONE = new CheckpointSize(0, 0, 0, 0, false);
+      long instance,
+      long bytes,
+      long copiedBytes,
+      long eventBytes,
+      boolean hasImmutableFiles,
+      int checksum) {
+    static final CheckpointSize NONE = new CheckpointSize(0, 0, 0, 0, false, 0);
   }
 
   private GroupCheckpoints(Disk disk, Path dataDirectory, int group, CheckpointCopies copies) {
@@ -303,6 +308,11 @@ public final class GroupCheckpoints {
     return sizeOfNewest().bytes();
   }
 
+  /** Returns the {@link CheckpointManifest#checksum} of the newest checkpoint, or 0 likewise. */
+  public int newestChecksum() {
+    return sizeOfNewest().checksum();
+  }
+
   private CheckpointSize sizeOfNewest() {
     CheckpointSize known = measured;
     return known.instance() == newest() ? known : CheckpointSize.NONE;
@@ -415,7 +425,7 @@ public final class GroupCheckpoints {
     }
     if (instance == newest() && measured.instance() != instance) {
       if (markers.isDamaged() && isEmptied(instance)) {
-        measured = new CheckpointSize(instance, 0, 0, 0, false);
+        measured = new CheckpointSize(instance, 0, 0, 0, false, 0);
       } else {
         measure(read, mutableBytes(directoryOf(instance), read));
       }
@@ -435,7 +445,8 @@ public final class GroupCheckpoints {
             manifest.totalBytes(),
             copiedBytes,
             manifest.files().stream().filter(FeedDirectory::hasEvents).mapToLong(Item::size).sum(),
-            ImmutableFiles.areIn(manifest));
+            ImmutableFiles.areIn(manifest),
+            manifest.checksum());
   }
 
   /** Returns the size of the files that are not known to be immutable. */
@@ -786,7 +797,7 @@ public final class GroupCheckpoints {
     long newest = newest();
     if (newest > 0) {
       DurableFiles.write(disk, directoryOf(newest).resolve(EMPTIED), new byte[0]);
-      measured = new CheckpointSize(newest, 0, 0, 0, false);
+      measured = new CheckpointSize(newest, 0, 0, 0, false, 0);
       deleteFilesOf(newest);
     }
   }

@@ -118,20 +118,16 @@ public record FactReader(
     return of(group.id(), members, List.of(), tenure);
   }
 
-  /** Returns the replicas of a group on its members, its keepers, some targets, and this node. */
+  /** Returns the replicas of a group on its members, some targets, and this node. */
   public GroupFacts of(
       int group, List<Integer> members, List<Integer> targets, IntFunction<Tenure> tenure) {
     List<Integer> witnesses =
         members.stream().filter(node -> isWitness.test(node) && isUp(node)).toList();
     Function<Integer, ReplicaFacts> read = node -> find(node, group, tenure.apply(node), witnesses);
-    ReadOnlyGroup own = groups.get(group);
-    List<Integer> keepers = own == null ? List.of() : own.life().dispute().decision().keepers();
-    Stream<Integer> others =
-        Stream.of(targets, keepers, List.of(self)).flatMap(List::stream).distinct();
+    Stream<Integer> others = Stream.concat(targets.stream(), Stream.of(self)).distinct();
     return new GroupFacts(
         members.stream().map(read).toList(),
-        others.filter(node -> !members.contains(node)).map(read).toList(),
-        keepers);
+        others.filter(node -> !members.contains(node)).map(read).toList());
   }
 
   @Override

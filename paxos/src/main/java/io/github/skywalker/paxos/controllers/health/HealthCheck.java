@@ -114,11 +114,6 @@ public final class HealthCheck {
 
   private static final String BROKEN = "the group is broken on all its running members. ";
 
-  private static final String NAMED_STATE_LAGS =
-      "the named state lags, and this node no longer has the log that it lacks. Start the members"
-          + " that are down. If it does not catch up, name another node with \"skywalker"
-          + " resolve-dispute GROUP NODE\"";
-
   private static final String NO_GROUPS =
       "this witness has no groups yet. It opens them when a full node with groups is connected. If"
           + " the other nodes refuse it, its log has the reason";
@@ -422,8 +417,6 @@ public final class HealthCheck {
       } else if (servesNothing(group, remedy)) {
         String fault = unexplained.remove(group.id()) ? BROKEN : "the group serves nothing. ";
         found.add(fault + remedy.advice, group.id());
-      } else if (symptoms.namedStateLags(group, factsOf(group))) {
-        found.add(NAMED_STATE_LAGS, group.id());
       }
     }
     unexplained.forEach(id -> found.add(BROKEN + "The status of the members has the cause", id));

@@ -92,15 +92,6 @@ public record Symptoms(
     return !view.leads() && (isLate || facts.hasMissedValues(self(), applied, master));
   }
 
-  /** Whether all states that could replace an overruled one end before its log. Rule H13. */
-  boolean namedStateLags(ReadOnlyGroup group, GroupFacts facts) {
-    if (!group.life().dispute().isOverruled() || !facts.has(ReplicaFacts::executes)) {
-      return false;
-    }
-    long deleted = storage.log().cleanedUpTo(group.id());
-    return !facts.has(each -> each.executes() && each.chosenUpTo() >= deleted);
-  }
-
   /** A witness needs no master, because it cannot know whether the group elects one. */
   private boolean isServed(ReadOnlyGroup group, GroupView view, GroupFacts facts) {
     if (group.isWitness() || !group.options().useMaster()) {

@@ -8,7 +8,6 @@ import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.network.Flow;
 import io.github.skywalker.network.Network;
-import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.space.VolumePlan;
 import io.github.skywalker.proto.CheckpointName;
 import io.github.skywalker.proto.CheckpointOffer;
@@ -73,9 +72,6 @@ public final class CheckpointFetcher {
 
   /** The node that sends the checkpoint. */
   private int from;
-
-  /** The last decision of an operator when that node was accepted. */
-  private Decision decision = Decision.NONE;
 
   /** The number of periods since the last piece in which no data of the sender was on its way. */
   private int silence;
@@ -167,7 +163,6 @@ public final class CheckpointFetcher {
         repeated != null
             && repeated.mayLearnElsewhere(node, offer, group, clock.nanos())
             && !group.wantsState();
-    Decision known = group.decision();
     if (busy || mayLearn || !group.accepts(node) || !group.needs(offer.getName().getInstance())) {
       return;
     }
@@ -182,7 +177,6 @@ public final class CheckpointFetcher {
       staged = opened;
       name = offer.getName();
       from = node;
-      decision = known;
       silence = 0;
       isStalled = false;
       log.info(
@@ -280,10 +274,14 @@ public final class CheckpointFetcher {
     CheckpointManifest manifest = into.manifest();
     long total = manifest == null ? 0 : manifest.totalBytes();
     setProgress(new GroupReport.Fetching(from, name.getInstance(), into.doneBytes(), total));
-    if (into.isComplete() && acceptsSender()) {
+    if (manifest != null && into.isComplete() && group.accepts(from)) {
+      if (!group.mayBeRight(manifest.instance(), manifest.checksum())) {
+        refuse(from, new DamagedException("a decision has named another state"));
+        return;
+      }
       group.completed(from);
     }
-    if (!acceptsSender()) {
+    if (!group.accepts(from)) {
       endTransfer();
       return;
     }
@@ -296,10 +294,6 @@ public final class CheckpointFetcher {
       return;
     }
     ask(into);
-  }
-
-  private boolean acceptsSender() {
-    return group.accepts(from) && !group.decision().supersedes(decision);
   }
 
   private void askAgainFrom(StagedCheckpoint into) {
@@ -443,7 +437,11 @@ public final class CheckpointFetcher {
         complete.lackedBytes());
     observer.checkpointReceived(group.id(), sender, manifest.instance(), manifest.totalBytes());
     try {
-      group.install(sender, IntactCheckpoint.imageOf(manifest), LastValueMark.read(manifest));
+      group.install(
+          sender,
+          IntactCheckpoint.imageOf(manifest),
+          manifest.checksum(),
+          LastValueMark.read(manifest));
     } catch (DamagedException impossible) {
       refuse(sender, impossible);
     }

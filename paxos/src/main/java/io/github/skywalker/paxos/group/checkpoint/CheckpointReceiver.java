@@ -2,7 +2,6 @@ package io.github.skywalker.paxos.group.checkpoint;
 
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.GroupImage;
-import io.github.skywalker.paxos.protocol.life.Decision;
 import java.util.OptionalInt;
 import java.util.Set;
 
@@ -26,8 +25,8 @@ public interface CheckpointReceiver {
   /** Returns whether the state of a peer may replace that of the replica now. Rules H8, K2. */
   boolean accepts(int peer);
 
-  /** Returns the last decision of an operator. A transfer ends with the next one. Rule H17. */
-  Decision decision();
+  /** Returns false if a decision has named another state than that of a checkpoint. Rule H10. */
+  boolean mayBeRight(long instance, int checksum);
 
   /** Called before a complete checkpoint becomes durable, which {@link #accepts} can still stop. */
   void completed(int peer);
@@ -59,7 +58,8 @@ public interface CheckpointReceiver {
   /**
    * Replaces the executed state by a checkpoint that was received completely.
    *
+   * @param checksum that of its manifest
    * @param lastChecksum see {@link LastValueMark}
    */
-  void install(int peer, GroupImage image, OptionalInt lastChecksum);
+  void install(int peer, GroupImage image, int checksum, OptionalInt lastChecksum);
 }

@@ -312,9 +312,11 @@ public final class CheckpointScheduler {
     return present != null && present.isHeld();
   }
 
-  /** Whether the machines are ahead of an instance, or a skip makes its state invalid. Rule K5. */
+  /** Whether the machines are ahead, or a skip or a decision rules the state out. Rules K5, H10. */
   private boolean isUnusable(long instance) {
-    return instance < applier.heldUpTo() || applier.skips().span(instance);
+    return instance < applier.heldUpTo()
+        || instance < life.get().dispute().decision().instance()
+        || applier.skips().span(instance);
   }
 
   private boolean maySkip(long instance) {
@@ -331,8 +333,8 @@ public final class CheckpointScheduler {
   }
 
   /**
-   * Returns whether the machines have reached the last decision, and no checkpoint has. A restart
-   * would then lose the named state. Rule H12.
+   * Returns whether the machines have reached the last decision, and no checkpoint has. A new
+   * replica would then be overruled when its log reaches the decision. Rule H10.
    */
   private boolean lacksNamedState() {
     LifeView now = life.get();
@@ -613,6 +615,9 @@ public final class CheckpointScheduler {
     if (kept.markers().isDamaged() || kept.markers().unreadable().exists()) {
       return "its state is being rebuilt on this node";
     }
+    if (life.get().isPinned()) {
+      return "an operator is naming its last checkpoint";
+    }
     if (!possible) {
       return "not all of its machines support checkpoints";
     }
@@ -869,17 +874,6 @@ public final class CheckpointScheduler {
     }
   }
 
-  /** Deletes the checkpoints and the log that only a dispute has kept. Thread: any. */
-  public void tidyAgain() {
-    context
-        .checkpointLoop()
-        .execute(() -> {
-          if (!closed && !life.get().keepsLog() && !kept.markers().isDamaged()) {
-            tidy();
-          }
-        });
-  }
-
   private void fail(
       List<CompletableFuture<Long>> waiting,
       Status status,
@@ -928,6 +922,11 @@ public final class CheckpointScheduler {
   /** Returns the instance of the newest checkpoint; 0 if there is none. Thread: any. */
   public long newest() {
     return kept.newest();
+  }
+
+  /** Returns the checksum of the newest checkpoint; 0 if there is none. Thread: any. */
+  public int newestChecksum() {
+    return kept.newestChecksum();
   }
 
   /** Returns the size of the newest checkpoint; 0 if there is none. Thread: any. */

@@ -4,10 +4,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.protocol.life.StateFault;
 import io.github.skywalker.proto.CheckpointGone;
 import io.github.skywalker.proto.CheckpointName;
 import io.github.skywalker.proto.CheckpointOffer;
-import io.github.skywalker.proto.DisputeRecord;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Piece;
 import io.github.skywalker.proto.PieceWanted;
@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,7 +54,6 @@ public final class CheckpointSender {
   private final int maxPieceBytes;
   private final SentFileCheck check;
   private final IntPredicate mayOffer;
-  private final Supplier<DisputeRecord.Decided> decision;
   private final boolean isWitness;
   private final IntPredicate needsNoMachines;
   private @Nullable Sent last;
@@ -71,7 +69,6 @@ public final class CheckpointSender {
    *
    * @param repair gets the damage that is found in a file while it is sent
    * @param mayOffer whether other replicas may get the state of the machines now
-   * @param decision returns the last decision of an operator, which each offer carries
    * @param isWitness whether this replica has no machines
    * @param needsNoMachines whether the replica on another node has none
    */
@@ -82,14 +79,12 @@ public final class CheckpointSender {
       int maxPieceBytes,
       Consumer<Damage> repair,
       IntPredicate mayOffer,
-      Supplier<DisputeRecord.Decided> decision,
       boolean isWitness,
       IntPredicate needsNoMachines) {
     this.isWitness = isWitness;
     this.needsNoMachines = needsNoMachines;
     this.check = new SentFileCheck(checkpoints, repair);
     this.mayOffer = mayOffer;
-    this.decision = decision;
     this.checkpoints = checkpoints;
     this.inUse = inUse;
     this.network = network;
@@ -99,10 +94,15 @@ public final class CheckpointSender {
   /** Offers the newest checkpoint to a node that needs the instances from {@code from} on. */
   public void offer(int node, long from) {
     long newest = checkpoints.newest();
-    if (newest < from || checkpoints.markers().isDamaged()) {
+    if (newest < from) {
       return;
     }
     try {
+      // The successor of a closing node gets an overruled state, which may be named. Rule H15.
+      String mark = checkpoints.markers().damagedFile();
+      if (mark != null && !(mark.equals(StateFault.OVERRULED_MARK) && mayOffer.test(node))) {
+        return;
+      }
       Sent sent = readFor(node, newest);
       CheckpointOffer.Builder offer = CheckpointOffer.newBuilder();
       // Rules W4, H8. An offer without a name still tells that the instance is deleted (Rule V3).
@@ -113,7 +113,7 @@ public final class CheckpointSender {
         LastValueMark.read(from == newest ? sent.manifest : checkpoints.manifest(from))
             .ifPresent(checksum -> offer.setAskedInstance(from).setAskedChecksum(checksum));
       }
-      send(node, Envelope.newBuilder().setCheckpointOffer(offer).setDecision(decision.get()));
+      send(node, Envelope.newBuilder().setCheckpointOffer(offer));
     } catch (IOException failed) {
       log.warn(
           "Group {}: the checkpoint of instance {} cannot be read, and is not offered to other"

@@ -3,6 +3,8 @@ package io.github.skywalker.paxos.group.copy;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.paxos.group.checkpoint.LastValueMark;
 import io.github.skywalker.paxos.group.copy.SavedGroup.SavedCheckpoint;
+import io.github.skywalker.paxos.group.status.DisputeCodec;
+import io.github.skywalker.paxos.protocol.life.DisputeState;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
 import io.github.skywalker.proto.DisputeRecord;
 import io.github.skywalker.proto.NodeCard;
@@ -118,23 +120,14 @@ public final class SurvivingNode implements Closeable {
     return GroupCheckpoints.openReadOnly(node.directory(), group).markers().disagreementInstance();
   }
 
-  /**
-   * Returns the round of the last decision that the replica of a group has carried out; 0 if there
-   * is none, or its record is damaged. Rule H18.
-   */
-  public int decisionRound(int group) throws IOException {
+  /** Returns the stored dispute of the replica of a group; none if its record is damaged. */
+  public DisputeState dispute(int group) throws IOException {
     try {
-      DisputeRecord stored =
-          DisputeRecord.parseFrom(
-              GroupCheckpoints.openReadOnly(node.directory(), group)
-                  .markers()
-                  .differentStates()
-                  .read());
-      int round = stored.getDecision().getRound();
-      return stored.getStanding() == DisputeRecord.Standing.OVERRULED ? round - 1 : round;
+      GroupCheckpoints kept = GroupCheckpoints.openReadOnly(node.directory(), group);
+      return DisputeCodec.read(DisputeRecord.parseFrom(kept.markers().differentStates().read()));
     } catch (DamagedException | InvalidProtocolBufferException damaged) {
       log.warn("Group {}: {}", group, damaged.getMessage());
-      return 0;
+      return DisputeState.NONE;
     }
   }
 

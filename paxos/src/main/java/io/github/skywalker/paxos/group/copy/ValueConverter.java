@@ -26,6 +26,8 @@ import java.util.TreeMap;
  *   <li>The time of a value and its marks stay: Rules T1, C15 and O9.
  *   <li>An entry that has raised versions names the founding membership of the new cluster: Rule
  *       U2.
+ *   <li>A decision about a dispute loses its content, because all new replicas begin with one
+ *       state: Rule H10.
  * </ul>
  */
 public final class ValueConverter {
@@ -51,7 +53,7 @@ public final class ValueConverter {
     List<Entry> kept = new ArrayList<>();
     for (int i = 0; i < entries.size(); i++) {
       if (verdicts.get(i) == Verdict.EXECUTE) {
-        kept.add(renumber(inFirstEpoch(entries.get(i))));
+        kept.add(renumber(forNewCluster(entries.get(i))));
       }
     }
     return kept.isEmpty() && value.time() == 0
@@ -59,11 +61,16 @@ public final class ValueConverter {
         : Value.batch(kept, value.time(), value.marks());
   }
 
-  private static Entry inFirstEpoch(Entry entry) {
-    if (entry.machine() != Entry.RAISE_VERSIONS) {
-      return entry;
-    }
-    byte[] payload = new VersionRaise(0, VersionRaise.of(entry).versions()).encode();
+  private static Entry forNewCluster(Entry entry) {
+    return switch (entry.machine()) {
+      case Entry.RAISE_VERSIONS ->
+          with(entry, new VersionRaise(0, VersionRaise.of(entry).versions()).encode());
+      case Entry.DECISION -> with(entry, new byte[0]);
+      default -> entry;
+    };
+  }
+
+  private static Entry with(Entry entry, byte[] payload) {
     return new Entry(
         entry.node(),
         entry.boot(),

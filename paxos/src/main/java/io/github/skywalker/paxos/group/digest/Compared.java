@@ -11,7 +11,7 @@ import java.util.function.IntPredicate;
 public final class Compared {
   public static final Compared NONE = new Compared(0, new long[0]);
 
-  /** That of the machines of this replica. Rule H20. */
+  /** That of the machines of this replica. Rule H23. */
   private final long generation;
 
   /** Two numbers for each node: its id above its boot count, and the instance. */

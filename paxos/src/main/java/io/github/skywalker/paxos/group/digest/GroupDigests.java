@@ -126,7 +126,7 @@ final class GroupDigests {
     return digests.isEmpty() && reported == null;
   }
 
-  /** Keeps all while any differ, because {@link #differ} needs the newer ones then. */
+  /** Keeps all while any differ, because the report of that difference needs them. */
   private void dropEqual(long before) {
     if (digests.values().stream().allMatch(all -> Difference.find(all.values(), members) == null)) {
       digests.headMap(before).clear();
@@ -190,18 +190,6 @@ final class GroupDigests {
         replica.compared(instance, own.generation(), other.node(), other.boot());
       }
     }
-  }
-
-  /** See {@link StateComparison#differ}. */
-  boolean differ(int one, int other, long from) {
-    for (Map<Integer, NodeDigests> all : digests.tailMap(from, true).descendingMap().values()) {
-      NodeDigests first = all.get(one);
-      NodeDigests second = all.get(other);
-      if (first != null && second != null) {
-        return !first.digests().equals(second.digests());
-      }
-    }
-    return false;
   }
 
   /**

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * @param application identifies the code of the machines; see {@link ApplicationVersion}
  * @param library the version of the library
  * @param hasLoaded whether the machines have loaded a checkpoint since the start of the node
- * @param round see {@link Evidence.Digest#round}
+ * @param round see {@code Decision.round}
  * @param generation see {@link Evidence.Digest#generation}
  */
 record NodeDigests(
@@ -67,7 +67,6 @@ record NodeDigests(
                 HexFormat.of().formatHex(digest.toByteArray()),
                 release(),
                 hasLoaded,
-                round,
                 generation));
   }
 

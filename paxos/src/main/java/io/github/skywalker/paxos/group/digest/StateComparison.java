@@ -69,7 +69,7 @@ public final class StateComparison {
    * @param members the ids of the present full members of the group
    * @param hosts the ids of the nodes that get the digests
    * @param isAnswer whether the nodes wait for a message, also if there is no digest
-   * @param round see {@link Evidence.Digest#round}
+   * @param round see {@code Decision.round}
    * @param generation see {@link Evidence.Digest#generation}
    * @param computed is told the own digest of each machine, by its id, and must not block
    * @param ended runs after these digests, also if there are none, unless one was cancelled
@@ -249,7 +249,7 @@ public final class StateComparison {
     synchronized (this) {
       GroupDigests known = of(group);
       own = known.own(instance);
-      if (own == null || own.generation() != source.generation || own.round() != source.round) {
+      if (own == null || own.generation() != source.generation) {
         return !known.isComputing() && (known.isUrgent() || computing.now(known.rounds::mayAnswer));
       }
     }
@@ -487,16 +487,6 @@ public final class StateComparison {
       }
       differing.merge(group, added.instance(), Math::max);
     }
-  }
-
-  /**
-   * Returns whether the newest digests that two nodes have for one instance differ.
-   *
-   * @param from the first instance that counts
-   */
-  public synchronized boolean differ(int group, int one, int other, long from) {
-    GroupDigests known = groups.get(group);
-    return known != null && known.differ(one, other, from);
   }
 
   /** Forgets a group that was removed from this node. */

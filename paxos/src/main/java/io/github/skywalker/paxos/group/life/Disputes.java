@@ -1,72 +1,56 @@
 package io.github.skywalker.paxos.group.life;
 
+import com.google.common.collect.Maps;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Dispute;
+import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.group.digest.StateComparison;
+import io.github.skywalker.machine.Entry;
 import io.github.skywalker.paxos.group.loop.ReplicaParts;
 import io.github.skywalker.paxos.group.status.DisputeCodec;
 import io.github.skywalker.paxos.group.status.LifeLoop;
-import io.github.skywalker.paxos.group.survey.ReplicaSurvey;
-import io.github.skywalker.paxos.protocol.heartbeats.Majority;
-import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
 import io.github.skywalker.paxos.protocol.life.Decision;
-import io.github.skywalker.paxos.protocol.life.DisputeState;
 import io.github.skywalker.paxos.protocol.life.Evidence;
-import io.github.skywalker.paxos.protocol.life.LifeEvent;
-import io.github.skywalker.paxos.protocol.life.Waiters;
 import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.proto.MachinesAsked;
 import io.github.skywalker.proto.MachinesTold;
-import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
-import java.io.IOException;
-import java.util.ArrayList;
+import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.Rare;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The calls of an operator for a group whose replicas disagree: describes the difference, and names
- * the right state. Rules H9, H11 to H13, H16.
+ * the right state. Rule H9.
  *
  * <p>Thread: any for the calls, which run on the group loop.
  */
 public final class Disputes {
+  private static final int FORMAT_WITH_DECISIONS = 9;
+  private static final long FIRST_PAUSE_NANOS = 5_000_000;
+  private static final long MAX_PAUSE_NANOS = 500_000_000;
+
+  /** The longest wait for the begin of the named checkpoint. Its writing may take any time. */
+  private static final long PATIENCE_NANOS = 10_000_000_000L;
+
   private static final Logger log = LoggerFactory.getLogger(Disputes.class);
 
+  private final ReplicaParts parts;
   private final GroupContext context;
   private final LifeLoop life;
-  private final ReplicaSurvey survey;
-  private final StateComparison comparison;
-  private final MemberRoles roles;
 
-  /** Null if the node keeps its data in memory. */
-  private final @Nullable GroupCheckpoints kept;
-
-  /**
-   * One call of {@link #resolve}.
-   *
-   * @param before the last decision when the call began
-   * @param saved the checkpoint of the named state; null until it is durable
-   */
-  private record Call(
-      int node, Decision before, GroupCheckpoints files, @Nullable NamedCheckpoint saved) {}
-
-  public Disputes(ReplicaParts parts, @Nullable GroupCheckpoints kept) {
+  public Disputes(ReplicaParts parts) {
+    this.parts = parts;
     this.context = parts.context();
     this.life = parts.life();
-    this.survey = parts.survey();
-    this.comparison = parts.services().peers().comparison();
-    this.roles = parts.roles();
-    this.kept = kept;
   }
 
   /** See {@link io.github.skywalker.api.ClusterControl#dispute}. */
@@ -92,331 +76,276 @@ public final class Disputes {
 
   /** See {@link io.github.skywalker.api.ClusterControl#resolveDispute}. */
   public CompletableFuture<ControlResult> resolve(int node) {
-    // A member that was replaced, or a follower, may have the only right state.
-    boolean isKnown = roles.full().contains(node) || life.view().dispute().involves(node);
-    GroupCheckpoints files = kept;
-    if (!isKnown && (files == null || context.isWitness())) {
-      return hasNoState(node);
-    }
-    if (files == null || life.view().hasEnded()) {
-      return result(
+    Call call = new Call(node);
+    if (parts.checkpoints() == null || context.isWitness() || life.view().hasEnded()) {
+      call.end(
           Status.UNAVAILABLE,
-          "a decision needs a running replica with a data directory. Use another node");
+          "a decision needs a running full replica with a data directory. Use another node");
+    } else {
+      context.loop().execute(call::begin);
     }
-    Call call = new Call(node, life.view().dispute().decision(), files, null);
-    return ask()
-        .thenComposeAsync(
-            answers ->
-                isKnown || answers.containsKey(node) ? consider(call, answers) : hasNoState(node),
-            context.loop())
-        .thenApplyAsync(result -> result, context.callbacks());
-  }
-
-  private CompletableFuture<ControlResult> hasNoState(int node) {
-    return result(
-        Status.INVALID_NODE,
-        String.format(
-            "node %s has no state of the group. Name one of the nodes %s",
-            context.labels().ofNode(node), context.labels().ofNodes(roles.full())));
-  }
-
-  /** Exchanges the knowledge of the dispute, and returns the answers with that of this replica. */
-  private CompletableFuture<SortedMap<Integer, MachinesTold>> ask() {
-    return ask(survey::ask);
-  }
-
-  private CompletableFuture<SortedMap<Integer, MachinesTold>> ask(
-      Consumer<Consumer<SortedMap<Integer, MachinesTold>>> question) {
-    CompletableFuture<SortedMap<Integer, MachinesTold>> all = new CompletableFuture<>();
-    context
-        .loop()
-        .execute(() ->
-            question.accept(answers -> {
-              answers.put(context.node(), survey.describe().build());
-              all.complete(answers);
-            }));
-    return all;
+    return call.result;
   }
 
   /**
-   * A replica that the last decision has overruled may lose its state at any moment. So the dispute
-   * is opened again first, which stops all transfers, and a second survey counts. Only a call that
-   * began after that decision corrects it. Otherwise overlapping calls would never end the dispute.
-   * Rule H16.
+   * One call: the named replica saves its state, then the others do, and then the entry follows.
    */
-  private CompletableFuture<ControlResult> consider(
-      Call call, SortedMap<Integer, MachinesTold> answers) {
-    int node = call.node;
-    Decision last = life.view().dispute().decision();
-    MachinesTold named = answers.get(node);
-    if (named == null || !mayLoseState(node, named, last)) {
-      return decide(call, answers);
-    }
-    if (last.supersedes(call.before)) {
-      return announce(call);
-    }
-    life.step(new LifeEvent.DisputeLearned(last, Evidence.UNKNOWN));
-    return ask().thenComposeAsync(again -> correct(call, last, again), context.loop());
-  }
+  private final class Call {
+    final CompletableFuture<ControlResult> result = new CompletableFuture<>();
+    private final int node;
+    private final String label;
 
-  private static boolean mayLoseState(int node, MachinesTold named, Decision last) {
-    DisputeState its = DisputeCodec.read(named.getDispute());
-    return last.supersedes(its.decision())
-        ? !last.keepers().contains(node)
-        : named.getIsRevocable() && !its.isOpen();
-  }
+    /** The named replica, and the others that have yet to save their states. */
+    private final Set<Integer> saving = new TreeSet<>();
 
-  /** Decides if the named state has outlasted the last decision, and else confirms that one. */
-  private CompletableFuture<ControlResult> correct(
-      Call call, Decision last, SortedMap<Integer, MachinesTold> answers) {
-    int node = call.node;
-    DisputeState known = life.view().dispute();
-    if (known.decision().supersedes(last)) {
-      return announce(call);
-    }
-    MachinesTold named = answers.get(node);
-    boolean canCatchUp = !new LogReach(roles, answers).excludes(List.of(node));
-    if (named == null
-        || (named.getIsRevocable() && canCatchUp)
-        || !Evidence.UNKNOWN.equals(known.evidence())) {
-      return decide(call, answers);
-    }
-    List<Integer> keepers =
-        Stream.concat(last.keepers().stream(), nodes(answers, each -> !isOverruled(each)).stream())
-            .distinct()
-            .toList();
-    life.step(
-        new LifeEvent.DisputeLearned(
-            new Decision(last.round() + 1, last.node(), last.instance(), keepers, last.named()),
-            null));
-    return ask()
-        .thenCompose(told -> named.getIsRevocable() ? cannotCatchUp(node) : tooLate(node, last));
-  }
+    private Decision before = Decision.NONE;
+    private long generation;
+    private long wanted;
+    private long pauseNanos = FIRST_PAUSE_NANOS;
+    private long begunAt;
+    private long deadline;
+    private boolean isPinned;
 
-  private CompletableFuture<ControlResult> cannotCatchUp(int node) {
-    return result(
-        Status.CONFLICT,
-        "the state of node "
-            + context.labels().ofNode(node)
-            + " lags, and no member has the log that leads from it to the present. Name another"
-            + " node");
-  }
-
-  private static boolean isOverruled(MachinesTold answer) {
-    return DisputeCodec.read(answer.getDispute()).isOverruled();
-  }
-
-  private CompletableFuture<ControlResult> tooLate(int node, Decision last) {
-    return result(
-        Status.CONFLICT,
-        "there is nothing left to decide: node "
-            + context.labels().ofNode(node)
-            + " has the state of node "
-            + context.labels().ofNode(last.node())
-            + ", which the last decision has named. If that decision has replaced its state, its"
-            + " former checkpoint is in the directory \"suspect\" of the group");
-  }
-
-  private CompletableFuture<ControlResult> decide(
-      Call call, SortedMap<Integer, MachinesTold> answers) {
-    int node = call.node;
-    MachinesTold named = answers.get(node);
-    if (named == null) {
-      return result(
-          Status.UNAVAILABLE,
-          "node "
-              + context.labels().ofNode(node)
-              + " does not answer. Start it, or name another node");
+    Call(int node) {
+      this.node = node;
+      this.label = "node " + context.labels().ofNode(node);
     }
-    if (named.getState() != MachinesTold.State.RUNNING && !named.getIsRevocable()) {
-      return result(
-          Status.CONFLICT,
-          "the machines of node "
-              + context.labels().ofNode(node)
-              + " have stopped, so their state cannot be copied. "
-              + (named.getState() == MachinesTold.State.FAILED
-                  ? "If it is the right one, first deploy a corrected machine there, or run"
-                      + " \"skip-command\". Before a skip, stop the nodes that have executed the"
-                      + " command, and name them as down"
-                  : adviseOthers(answers)));
+
+    void begin() {
+      parts
+          .survey()
+          .whenEnded(() -> end(Status.STOPPED, "this replica is closed. Repeat the call"));
+      parts.survey().ask(this::examine);
     }
-    if (named.getChosenUpTo() == 0 && named.getAppliedUpTo() == 0) {
-      return result(
-          Status.CONFLICT,
-          "node " + context.labels().ofNode(node) + " has no state yet. " + adviseOthers(answers));
-    }
-    DisputeState known = life.view().dispute();
-    Predicate<MachinesTold> isPassed =
-        each -> each.getFailedAt() > 0 && each.getFailedAt() <= named.getAppliedUpTo();
-    List<Integer> waiting = nodes(answers, isPassed);
-    List<Waiters.Waiter> silent =
-        answers.values().stream()
-            .flatMap(each -> DisputeCodec.read(each.getDispute()).waiters().all().stream())
-            .filter(each -> !answers.containsKey(each.node()))
-            .toList();
-    if (!known.isOpen() && waiting.isEmpty() && silent.isEmpty()) {
-      if (known.decision().node() == node) {
-        return announce(call);
+
+    private void examine(SortedMap<Integer, MachinesTold> answers) {
+      answers.put(context.node(), parts.survey().describe().build());
+      MachinesTold named = answers.get(node);
+      before = life.view().dispute().decision();
+      if (named == null && !parts.roles().full().contains(node)) {
+        var full = context.labels().ofNodes(parts.roles().full());
+        end(
+            Status.INVALID_NODE,
+            label + " has no state of the group. Name one of the nodes " + full);
+      } else if (named == null) {
+        end(Status.UNAVAILABLE, label + " does not answer. Start it, or name another node");
+      } else if (named.getState() == MachinesTold.State.FAILED) {
+        end(
+            Status.CONFLICT,
+            "the machines of "
+                + label
+                + " have stopped, so their state cannot be copied. If it is the right one, first"
+                + " deploy a corrected machine there, or run \"skip-command\". Before a skip, stop"
+                + " the nodes that have executed the command, and name them as down");
+      } else if (!canBeNamed(named)) {
+        List<Integer> usable =
+            List.copyOf(Maps.filterValues(answers, Disputes::canBeNamed).keySet());
+        end(
+            Status.CONFLICT,
+            label
+                + " has no state that can be named now. "
+                + (usable.isEmpty()
+                    ? "No replica that answers has one. Start the others, or correct those that"
+                        + " wait"
+                    : "Name another node: one of " + context.labels().ofNodes(usable)));
+      } else if (!needsDecision(named, answers)) {
+        endWithoutEntry();
+      } else if (parts.services().resources().storage().directory().finalizedFormat()
+          < FORMAT_WITH_DECISIONS) {
+        end(
+            Status.CONFLICT,
+            "a decision needs the format of this release, and all states are kept until then."
+                + " Restart the remaining nodes with it and run \"finalize-upgrade\", or roll all"
+                + " nodes back");
+      } else {
+        save(named, answers);
       }
-      return known.decision().round() > 0
-          ? tooLate(node, known.decision())
-          : result(
-              Status.CONFLICT,
-              "the group has no dispute, and no replica waits at a command that node "
-                  + context.labels().ofNode(node)
-                  + " has executed");
     }
-    // Without different digests, only an exception speaks against a replica that answers.
-    List<Integer> alike =
-        known.isOpen() ? equalTo(node, known, answers) : nodes(answers, each -> !isOverruled(each));
-    List<Integer> keepers = alike.stream().filter(each -> !waiting.contains(each)).toList();
-    if (new LogReach(roles, answers).excludes(keepers)) {
-      return cannotCatchUp(node);
+
+    private void endWithoutEntry() {
+      if (before.node() == node) {
+        succeed();
+      } else if (before.equals(Decision.NONE)) {
+        end(
+            Status.CONFLICT,
+            "the group has no dispute, and no replica waits at a command that "
+                + label
+                + " has executed");
+      } else {
+        end(
+            Status.CONFLICT,
+            "there is nothing left to decide: "
+                + label
+                + " has the state of node "
+                + context.labels().ofNode(before.node())
+                + ", which the last decision has named. If that decision has replaced its state,"
+                + " its former checkpoint is in the directory \"suspect\" of the group");
+      }
     }
-    NamedCheckpoint saved = call.saved;
-    if (saved == null && life.hasCheckpoints() && !named.getIsRevocable()) {
-      return saveFirst(call, named);
+
+    private void save(MachinesTold named, Map<Integer, MachinesTold> answers) {
+      if (!life.hasCheckpoints()) {
+        Evidence evidence = life.view().dispute().evidence();
+        propose(0, 0, evidence != null && evidence.contains(node) ? evidence.like(node) : null);
+        return;
+      }
+      if (named.getIsRevocable()) {
+        Rare.reached("H9: a call names an overruled replica");
+      }
+      generation = named.getGeneration();
+      wanted =
+          answers.values().stream().mapToLong(MachinesTold::getChosenUpTo).reduce(1, Math::max);
+      begunAt = context.clock().nanos();
+      deadline = begunAt + PATIENCE_NANOS;
+      saving.addAll(answers.keySet());
+      poll();
     }
-    ControlResult changed = saved == null ? null : saved.checkMachines(named);
-    if (changed != null) {
-      return CompletableFuture.completedFuture(changed);
+
+    private void poll() {
+      MachinesAsked question =
+          MachinesAsked.newBuilder()
+              .setSavesFrom(wanted)
+              .setNamed(node)
+              .setAfter(before.instance())
+              .build();
+      parts.survey().askWithSelf(isPinned ? saving : Set.of(node), question, this::polled);
     }
-    Evidence evidence = known.evidence();
-    long chosen =
-        answers.values().stream()
-            .mapToLong(MachinesTold::getChosenUpTo)
-            .reduce(evidence == null ? 0 : evidence.instance(), Math::max);
-    long instance = Math.min(chosen, saved == null ? resumesAt(named) : saved.instance());
-    Evidence digests =
-        life.hasCheckpoints() || evidence == null || !evidence.contains(node)
-            ? null
-            : evidence.like(node);
-    log.warn(
-        "Group {}: an operator has named the state of node {} as the right one.",
-        context.groupLabel(),
-        context.labels().ofNode(node));
-    life.step(
-        new LifeEvent.DisputeLearned(
-            new Decision(known.decision().round() + 1, node, instance, keepers, digests), null));
-    return announce(call);
-  }
 
-  /** The machines of an overruled replica may throw before they reach the present. Rule H16. */
-  private long resumesAt(MachinesTold named) {
-    return named.hasResumesAt() && life.hasCheckpoints() ? named.getResumesAt() : Long.MAX_VALUE;
-  }
-
-  /** An overruled replica needs none of this, since its machines begin from its files anyway. */
-  private CompletableFuture<ControlResult> saveFirst(Call call, MachinesTold named) {
-    NamedCheckpoint checkpoint = new NamedCheckpoint(context, survey, call.node, named);
-    Call next = new Call(call.node, call.before, call.files, checkpoint);
-    return checkpoint
-        .await()
-        .thenCompose(refusal ->
-            refusal != null
-                ? CompletableFuture.completedFuture(refusal)
-                : ask().thenComposeAsync(again -> consider(next, again), context.loop()));
-  }
-
-  private String adviseOthers(Map<Integer, MachinesTold> answers) {
-    List<Integer> usable =
-        nodes(
-            answers,
-            each ->
-                each.getIsRevocable()
-                    || (each.getState() == MachinesTold.State.RUNNING
-                        && each.getAppliedUpTo() > 0));
-    return usable.isEmpty()
-        ? "No replica that answers can be named. Start the others, or correct those that wait"
-        : "Name another node: one of " + context.labels().ofNodes(usable);
-  }
-
-  /**
-   * Returns a node and the others that can show its state. A digest counts only while the machines
-   * that have computed it run. A comparison with a majority remains the evidence when later ones
-   * have none, but a further fault may have divided that majority.
-   */
-  private List<Integer> equalTo(int node, DisputeState known, Map<Integer, MachinesTold> answers) {
-    Evidence evidence = Objects.requireNonNull(known.evidence());
-    Predicate<Integer> isCurrent =
-        each -> answers.containsKey(each) && evidence.isOf(each, answers.get(each).getGeneration());
-    if (!isCurrent.test(node)) {
-      return List.of(node);
+    private void polled(SortedMap<Integer, MachinesTold> answers) {
+      MachinesTold named = answers.get(node);
+      long now = context.clock().nanos();
+      if (result.isDone() || endIfDecided()) {
+        return;
+      } else if (named == null) {
+        refuse("it does not answer");
+        return;
+      }
+      MachinesTold.Saving saved = named.getSaving();
+      if (named.getGeneration() != generation || (isPinned && !saved.getIsPinned())) {
+        refuse("its machines have started again during the call, so their state may have changed");
+      } else if (isPinned) {
+        saving.removeIf(each ->
+            each != node
+                && !(answers.containsKey(each) && answers.get(each).getSaving().getIsRunning()));
+        if (saving.size() == 1 || now - deadline > 0) {
+          Invariant.check(
+              named.getChosenUpTo() >= wanted && named.getChosenUpTo() >= saved.getCheckpoint(),
+              "No log leads from the named checkpoint to the decision");
+          propose(saved.getCheckpoint(), saved.getChecksum(), null);
+        } else {
+          pollLater(now);
+        }
+      } else if (saved.getIsPinned()) {
+        // The other states only serve a correction, so a slow one must not hold the decision up.
+        isPinned = true;
+        deadline = now + PATIENCE_NANOS + 2 * (now - begunAt);
+        poll();
+      } else if (!saved.getFailure().isEmpty()) {
+        refuse(saved.getFailure());
+      } else if (saved.getIsRunning() || now - deadline <= 0) {
+        deadline = saved.getIsRunning() ? now + PATIENCE_NANOS : deadline;
+        pollLater(now);
+      } else {
+        refuse(
+            named.getChosenUpTo() < wanted
+                ? "it lags, and no member has the log that it lacks, or none has sent it"
+                : "its checkpoint has not begun. It needs a majority of the members");
+      }
     }
-    return known.keepersWith(node).stream()
-        .filter(isCurrent)
-        .filter(each -> !comparison.differ(context.options().id(), node, each, evidence.instance()))
-        .toList();
-  }
 
-  /** Waits until the decision is on the disk, and the running replicas know it. */
-  private CompletableFuture<ControlResult> announce(Call call) {
-    return ask(survey::askWithWitnesses)
-        .thenComposeAsync(
-            answers -> {
-              DisputeState known = life.view().dispute();
-              try {
-                StoredDispute.write(call.files, known);
-              } catch (IOException failed) {
-                return result(
-                    Status.UNAVAILABLE,
-                    "the decision is in effect, but is not stored: "
-                        + failed
-                        + ". Repeat the call");
-              }
-              return outcome(call.node, known.decision().node(), answers);
-            },
-            context.checkpointLoop());
-  }
-
-  /** A majority that has missed the decision can still serve from the other states. Rule H13. */
-  private CompletableFuture<ControlResult> outcome(
-      int node, int winner, Map<Integer, MachinesTold> answers) {
-    if (winner != node) {
-      return result(
-          Status.CONFLICT,
-          "another call has named node " + context.labels().ofNode(winner) + " at the same time");
+    private void pollLater(long now) {
+      context.loop().at(now + pauseNanos, this::poll);
+      pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
     }
-    if (!answers.containsKey(node)) { // Its state may have ended since its last answer.
-      return result(
+
+    private void refuse(String reason) {
+      end(
           Status.UNAVAILABLE,
           String.format(
-              "the decision is stored here, but node %s no longer answers. Repeat the call when it"
-                  + " is connected. If its state is lost, name another node",
-              context.labels().ofNode(node)));
+              "nothing is decided, because %s has not saved its state: %s. Remove the cause and"
+                  + " repeat the call, or name another node",
+              label, reason));
     }
-    List<Integer> told = new ArrayList<>(roles.full());
-    told.addAll(roles.witnesses());
-    List<Integer> silent = told.stream().filter(each -> !answers.containsKey(each)).toList();
-    return Majority.isReached(silent.size(), told.size())
-        ? result(
+
+    private void propose(long checkpoint, int checksum, @Nullable Evidence digest) {
+      Invariant.check(
+          before.equals(life.view().dispute().decision()), "A call has missed another decision");
+      Invariant.check(
+          life.hasCheckpoints() ? isPinned && digest == null : checkpoint == 0,
+          "A decision names a checkpoint that may be replaced");
+      Decision entry = new Decision(0, before.instance(), node, checkpoint, checksum, digest, 0);
+      log.warn("Group {}: an operator names the state of {}.", context.groupLabel(), label);
+      parts
+          .proposals()
+          .decide(
+              Entry.DECISION,
+              DisputeCodec.write(entry).toByteArray(),
+              answer -> context.loop().execute(() -> proposed(answer)));
+    }
+
+    /** The machines may have stopped, so the result of the proposal does not tell its verdict. */
+    private void proposed(ProposeResult answer) {
+      if (!endIfDecided()) {
+        end(
             Status.UNAVAILABLE,
-            "the decision is stored here, but the nodes "
-                + context.labels().ofNodes(silent)
-                + " have not answered, and may still serve their states. Repeat the call when they"
-                + " are connected")
-        : result(Status.OK, describeDecision(node));
+            "the decision is not in the log yet: " + answer.detail() + ". Repeat the call");
+      }
+    }
+
+    private boolean endIfDecided() {
+      Decision last = life.view().dispute().decision();
+      if (!last.supersedes(before)) {
+        return false;
+      } else if (last.node() == node) {
+        parts.survey().ask(this::confirm);
+      } else {
+        Rare.reached("H9: two calls name different replicas");
+        String other = context.labels().ofNode(last.node());
+        end(Status.CONFLICT, "another call has named node " + other + " at the same time");
+      }
+      return true;
+    }
+
+    private void confirm(SortedMap<Integer, MachinesTold> answers) {
+      if (node == context.node() || answers.containsKey(node)) {
+        succeed();
+      } else {
+        end(
+            Status.UNAVAILABLE,
+            "the decision is in the log, but "
+                + label
+                + " no longer answers. Start it. If its state is lost, name another node");
+      }
+    }
+
+    private void succeed() {
+      String replay =
+          ". The machines have no checkpoints, so the other replicas execute their logs again, and"
+              + " must reach that state by themselves";
+      end(
+          Status.OK,
+          "the state of " + label + " is the right one" + (life.hasCheckpoints() ? "" : replay));
+    }
+
+    void end(Status status, String detail) {
+      context.callbacks().execute(() -> result.complete(ControlResult.of(status, detail)));
+    }
   }
 
-  private String describeDecision(int node) {
-    return "the state of node "
-        + context.labels().ofNode(node)
-        + " is the right one"
-        + (life.hasCheckpoints()
-            ? ""
-            : ". The machines have no checkpoints, so the other replicas execute their logs again,"
-                + " and must reach that state by themselves");
+  private static boolean canBeNamed(MachinesTold answer) {
+    return answer.getIsRevocable()
+        || (answer.getState() == MachinesTold.State.RUNNING
+            && Math.max(answer.getChosenUpTo(), answer.getAppliedUpTo()) > 0);
   }
 
-  private static List<Integer> nodes(
-      Map<Integer, MachinesTold> answers, Predicate<MachinesTold> matches) {
-    return answers.entrySet().stream()
-        .filter(each -> matches.test(each.getValue()))
-        .map(Map.Entry::getKey)
-        .toList();
-  }
-
-  private static CompletableFuture<ControlResult> result(Status status, String detail) {
-    return CompletableFuture.completedFuture(ControlResult.of(status, detail));
+  /** Whether the states differ, or the named one is overruled, or has passed one that waits. */
+  private boolean needsDecision(MachinesTold named, Map<Integer, MachinesTold> answers) {
+    return life.view().isInDispute()
+        || named.getIsRevocable()
+        || answers.values().stream()
+            .anyMatch(each ->
+                (each.getFailedAt() > 0 && each.getFailedAt() <= named.getAppliedUpTo())
+                    || each.getDispute().getWaitersList().stream()
+                        .anyMatch(waiter -> !answers.containsKey(waiter.getNode())));
   }
 }

@@ -8,16 +8,11 @@ import io.github.skywalker.paxos.group.loop.ReplicaParts;
 import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.paxos.group.survey.ReplicaSurvey;
 import io.github.skywalker.paxos.protocol.core.Event;
-import io.github.skywalker.paxos.protocol.life.DisputeState;
-import io.github.skywalker.paxos.protocol.life.Evidence;
 import io.github.skywalker.paxos.protocol.life.LifeEffect;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.protocol.life.StateFault;
 import io.github.skywalker.paxos.runtime.GroupContext;
-import io.github.skywalker.proto.MachinesTold;
 import io.github.skywalker.util.ExceptionText;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Carries out the effects of the life of a replica. {@link RebuildSteps} does those that change its
  * state. Thread: group loop, or the thread that opens the group.
  */
-public final class LifeEffects implements LifeEffect.Handler {
+public final class LifeEffects {
 
   private static final Logger log = LoggerFactory.getLogger(LifeLoop.class);
 
@@ -59,15 +54,39 @@ public final class LifeEffects implements LifeEffect.Handler {
   }
 
   public void carryOut(LifeEffect effect) {
-    effect.to(this);
-    if (effect instanceof LifeEffect.Changed && life.view().hasStarted()) {
-      // Heartbeats tell the peers the condition of the state. Rule I1.
-      parts.announce().run();
+    switch (effect) {
+      case LifeEffect.Changed _ -> changed();
+      case LifeEffect.StopMachines _ -> parts.applier().stop();
+      case LifeEffect.UseSkips(var skips) -> parts.applier().skip(skips);
+      case LifeEffect.SkipAutomatically skip -> skipAutomatically(skip);
+      case LifeEffect.Skipped skipped -> skipped(skipped);
+      case LifeEffect.Report(var fault) -> report(fault);
+      case LifeEffect.Repaired repaired -> repaired(repaired);
+      case LifeEffect.Warn(var warning) ->
+          log.error("Group {} on node {}: {}.", context.groupLabel(), context.nodeLabel(), warning);
+      case LifeEffect.TellListeners(var reason) -> tellListeners(reason);
+      // The core may be in the middle of a step.
+      case LifeEffect.End(var reason) -> groupLoop.post(new Event.Halt(reason));
+      case LifeEffect.KeepLog _ -> groupLoop.post(new Event.WriteHint());
+      case LifeEffect.HandOver(var node) -> handOver(node);
+      case LifeEffect.SetTimer(var ticket, var nanos) ->
+          context.loop().at(nanos, () -> life.step(new LifeEvent.Tick(ticket)));
+      case LifeEffect.AskReplicas(var ticket) -> askReplicas(ticket);
+      case LifeEffect.AskForState(var node, var at) -> survey.askForCheckpoint(node, at);
+      case LifeEffect.AwaitCheckpoint(var ticket) -> steps().awaitCheckpoint(ticket);
+      case LifeEffect.Store marks -> steps().store(marks);
+      case LifeEffect.DeleteState deletion -> steps().deleteState(deletion);
+      case LifeEffect.Adopt adoption -> steps().adopt(adoption);
+      case LifeEffect.StartMachines start -> steps().startMachines(start);
+      case LifeEffect.StoreDispute _ -> {
+        if (steps != null) {
+          steps.storeDispute();
+        }
+      }
     }
   }
 
-  @Override
-  public void changed() {
+  private void changed() {
     String stopReason = life.view().stopReason();
     if (stopReason != null) {
       parts.reads().suspend(stopReason);
@@ -78,20 +97,12 @@ public final class LifeEffects implements LifeEffect.Handler {
       areReadsSuspended = stopReason != null;
       parts.announce().run();
     }
+    if (life.view().hasStarted()) {
+      parts.announce().run(); // Heartbeats tell the peers the condition of the state. Rule I1.
+    }
   }
 
-  @Override
-  public void stopMachines() {
-    parts.applier().stop();
-  }
-
-  @Override
-  public void useSkips(LifeEffect.UseSkips effect) {
-    parts.applier().skip(effect.skips());
-  }
-
-  @Override
-  public void skipAutomatically(LifeEffect.SkipAutomatically effect) {
+  private void skipAutomatically(LifeEffect.SkipAutomatically effect) {
     MachineFailure failure = effect.failure();
     OptionalLong proposed = Objects.requireNonNull(failure.first()).proposedNanos();
     if (proposed.isPresent() && failure.commands().getFirst().origin() == context.node()) {
@@ -100,8 +111,7 @@ public final class LifeEffects implements LifeEffect.Handler {
     }
   }
 
-  @Override
-  public void skipped(LifeEffect.Skipped effect) {
+  private void skipped(LifeEffect.Skipped effect) {
     MachineFailure failure = effect.failure();
     log.warn(
         "Group {} skips command {} of instance {}, which has thrown: {}",
@@ -115,11 +125,7 @@ public final class LifeEffects implements LifeEffect.Handler {
     }
   }
 
-  /* Reports. */
-
-  @Override
-  public void report(LifeEffect.Report effect) {
-    StateFault fault = effect.fault();
+  private void report(StateFault fault) {
     String advice =
         switch (fault.cause()) {
           case DAMAGED_FILE -> " Check the disk.";
@@ -138,8 +144,8 @@ public final class LifeEffects implements LifeEffect.Handler {
     context.observer().repairing(parts.id(), fault.cause(), fault.detail());
   }
 
-  @Override
-  public void repaired(LifeEffect.Repaired effect) {
+  private void repaired(LifeEffect.Repaired effect) {
+    steps().considerCheckpoint();
     if (effect.hasOwnState()) {
       log.warn(
           "Group {} continues on node {}, from its own state.",
@@ -154,114 +160,25 @@ public final class LifeEffects implements LifeEffect.Handler {
     }
   }
 
-  @Override
-  public void warn(LifeEffect.Warn effect) {
-    log.error(
-        "Group {} on node {}: {}.", context.groupLabel(), context.nodeLabel(), effect.warning());
+  private void tellListeners(String reason) {
+    log.error("Group {} stops on node {}: {}.", context.groupLabel(), context.nodeLabel(), reason);
+    outcomes.tellHalted(reason);
   }
 
-  @Override
-  public void tellListeners(LifeEffect.TellListeners effect) {
-    log.error(
-        "Group {} stops on node {}: {}.",
-        context.groupLabel(),
-        context.nodeLabel(),
-        effect.reason());
-    outcomes.tellHalted(effect.reason());
-  }
-
-  /* The core. It may be in the middle of a step. */
-
-  @Override
-  public void end(LifeEffect.End effect) {
-    groupLoop.post(new Event.Halt(effect.reason()));
-  }
-
-  @Override
-  public void handOver(LifeEffect.HandOver effect) {
+  private void handOver(int node) {
     long deadline = context.clock().nanos() + context.options().proposeTimeout().toNanos();
     ProposeCallback ignored = result -> {}; // The next survey tries again.
-    groupLoop.post(new Event.Retire(ignored, effect.node(), deadline));
+    groupLoop.post(new Event.Retire(ignored, node, deadline));
   }
 
-  @Override
-  public void keepLog() {
-    groupLoop.post(new Event.WriteHint());
-  }
-
-  /* Other replicas. */
-
-  @Override
-  public void setTimer(LifeEffect.SetTimer effect) {
-    context.loop().at(effect.nanos(), () -> life.step(new LifeEvent.Tick(effect.ticket())));
-  }
-
-  @Override
-  public void askReplicas(LifeEffect.AskReplicas effect) {
+  private void askReplicas(long ticket) {
     survey.ask(answers -> {
       var counted = survey.waits().withoutEnded(answers);
-      life.post(new LifeEvent.Surveyed(effect.ticket(), ReplicaSurvey.read(counted)));
-      reopenIfNamedStateLags(answers);
+      life.post(new LifeEvent.Surveyed(ticket, ReplicaSurvey.read(counted)));
     });
   }
 
-  /** A member that was silent at the decision has been taken to have the log. Rule H13. */
-  private void reopenIfNamedStateLags(Map<Integer, MachinesTold> others) {
-    DisputeState known = life.view().dispute();
-    if (known.isOverruled() && !known.isOpen() && life.view().isRevocable()) {
-      Map<Integer, MachinesTold> all = new HashMap<>(others);
-      all.put(context.node(), survey.describe().build());
-      if (new LogReach(parts.roles(), all).excludesNamedState(known)) {
-        life.post(new LifeEvent.DisputeLearned(known.decision(), Evidence.UNKNOWN));
-      }
-    }
-  }
-
-  @Override
-  public void askForState(LifeEffect.AskForState effect) {
-    survey.askForCheckpoint(effect.node(), effect.instance());
-  }
-
-  /* The state. */
-
   private RebuildSteps steps() {
     return Objects.requireNonNull(steps, "A replica without a disk is rebuilt");
-  }
-
-  @Override
-  public void preserve(LifeEffect.Preserve effect) {
-    steps().preserve(effect.ticket());
-  }
-
-  @Override
-  public void store(LifeEffect.Store effect) {
-    steps().store(effect);
-  }
-
-  @Override
-  public void deleteState(LifeEffect.DeleteState effect) {
-    steps().deleteState(effect);
-  }
-
-  @Override
-  public void adopt(LifeEffect.Adopt effect) {
-    steps().adopt(effect);
-  }
-
-  @Override
-  public void startMachines(LifeEffect.StartMachines effect) {
-    steps().startMachines(effect);
-  }
-
-  @Override
-  public void storeDispute() {
-    if (steps != null) {
-      steps.storeDispute();
-    }
-  }
-
-  @Override
-  public void unmark(LifeEffect.Unmark effect) {
-    steps().unmark(effect.ticket());
   }
 }

@@ -4,6 +4,7 @@ import static io.github.skywalker.util.PrintableCopy.printable;
 
 import com.google.common.primitives.Longs;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.CommandPipeline;
@@ -99,14 +100,13 @@ public final class RebuildSteps {
 
   /* The disk. */
 
-  void preserve(long ticket) {
-    var _ =
-        checkpoints
-            .takeIfPossible()
-            .whenComplete((instance, failure) -> {
-              checkpoints.tidyAgain(); // The named replica has its checkpoint already.
-              life.post(new LifeEvent.StepDone(ticket));
-            });
+  void awaitCheckpoint(long ticket) {
+    checkpoints.afterRunning(() -> life.post(new LifeEvent.StepDone(ticket)));
+  }
+
+  /** A decision may ask for a checkpoint, and an idle group has no further step. */
+  void considerCheckpoint() {
+    context.loop().execute(checkpoints::consider);
   }
 
   void store(LifeEffect.Store marks) {
@@ -153,17 +153,6 @@ public final class RebuildSteps {
         });
   }
 
-  void unmark(long ticket) {
-    new Task(ticket)
-        .lastIfAwaited(
-            context.checkpointLoop(),
-            () -> {
-              if (kept.markers().isDamaged()) {
-                kept.markers().forgetDamage();
-              }
-            });
-  }
-
   void deleteState(LifeEffect.DeleteState effect) {
     Task task = new Task(effect.ticket());
     if (effect.discardsMachines() && life.awaits(task.ticket)) {
@@ -191,7 +180,10 @@ public final class RebuildSteps {
                   kept.newest());
               kept.markers().noteLoading(instance);
               kept.markers().noteUnreadable(UnreadableCheckpoints.NONE);
-              kept.keep(0, each -> each >= instance);
+              kept.keep(0, each -> each == instance || each >= effect.keptFrom());
+              if (instance > 0) {
+                var _ = kept.manifest(instance); // Its checksum is known from now on.
+              }
               kept.markers().forgetDamage();
             });
   }
@@ -246,7 +238,7 @@ public final class RebuildSteps {
     boolean canReplace =
         origin != Setup.Origin.LIBRARY
             && replacement
-                >= Longs.max(least, logBeginsAfter(), now.dispute().decision().instance())
+                >= Longs.max(least, logBeginsAfter(), now.dispute().decision().firstCheckpoint())
             && !applier.skips().span(replacement)
             && now.offersState();
     try {
@@ -286,6 +278,13 @@ public final class RebuildSteps {
                     : IntactCheckpoint.Use.ALL,
             services::canFetchState);
     StateFault fault = found == null ? null : found.fault();
+    if (fault == null
+        && found != null
+        && found.image().instance() < logBeginsAfter()
+        && services.canFetchState(status.view().membership())) {
+      // A full disk has taken the log while the replica went back to a named checkpoint.
+      fault = StateFault.ofCheckpoints(RepairCause.NO_ROOM, "the log begins after the checkpoint");
+    }
     if (fault != null) {
       task.end(new LifeEvent.StateUnusable(task.ticket, fault));
       return;

@@ -143,7 +143,7 @@ public final class CatchUpServer {
 
   /**
    * Offers a new replica a checkpoint from after the last decision. If it got the log, it would
-   * need a rebuild. Rule H17.
+   * need a rebuild. Rule H10.
    *
    * @return whether the request must not be answered from the log
    */
@@ -152,13 +152,13 @@ public final class CatchUpServer {
     Decision decision = life.dispute().decision();
     GroupCheckpointing checkpointing = group.checkpointing();
     if (from > 1
-        || decision.round() == 0
+        || decision.instance() == 0
         || checkpointing == null
         || group.isWitness()
         || group.grants().isWitness(node)) {
       return false;
     }
-    if (checkpointing.checkpoints().newest() < Math.max(1, decision.instance())
+    if (checkpointing.checkpoints().newest() < decision.instance()
         || !checkpointing.offersStateTo(node)
         || life.isRebuilding()) {
       return false;
@@ -262,10 +262,11 @@ public final class CatchUpServer {
     long first = stream.next();
     Skips skips = group.applier().skips().concerning(first, first + piece.values.size());
     Learned message = new Learned(first, piece.values, chosenUpTo, first == 1 ? founding : null);
-    // A replica that returns must hear of the decision first. Rule H14.
-    Envelope.Builder envelope =
-        MessageCodec.write(to.group, message).toBuilder()
-            .setDecision(DisputeCodec.write(group.life().view().dispute().decision()));
+    Envelope.Builder envelope = MessageCodec.write(to.group, message).toBuilder();
+    Decision decision = group.life().view().dispute().decision();
+    if (first == 1 && decision.isInLog()) { // The named digest precedes the entry. Rule H11.
+      envelope.setDecision(DisputeCodec.write(decision));
+    }
     // The skips save the learner a failure at their commands. Rule K4.
     if (!skips.isEmpty()) {
       envelope.getLearnedBuilder().setSkips(ByteString.copyFrom(skips.encode()));

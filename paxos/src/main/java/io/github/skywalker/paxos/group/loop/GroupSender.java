@@ -5,11 +5,9 @@ import io.github.skywalker.network.EncodedEnvelope;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.group.services.Announcer;
 import io.github.skywalker.paxos.group.services.ReadExchange;
-import io.github.skywalker.paxos.group.status.DisputeCodec;
 import io.github.skywalker.paxos.protocol.core.Message;
 import io.github.skywalker.paxos.protocol.core.Outcome;
 import io.github.skywalker.paxos.protocol.core.Ready;
-import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.runtime.codec.AnnouncementCodec.Announcement;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec;
 import io.github.skywalker.paxos.runtime.codec.Phase2Codec;
@@ -36,9 +34,6 @@ final class GroupSender implements Announcer.Holder {
   interface Source {
     /** Sends chosen values on the lane for catching up. */
     void serve(int node, Message.Learned answer);
-
-    /** Returns the last decision of a dispute. */
-    Decision decision();
   }
 
   private static final int[] NO_PEERS = {};
@@ -173,14 +168,6 @@ final class GroupSender implements Announcer.Holder {
     return true;
   }
 
-  /** The receiver learns of the last decision before it acts on the message. Rule H14. */
-  private Envelope withDecision(Envelope message) {
-    Decision last = source.decision();
-    return last.round() == 0
-        ? message
-        : message.toBuilder().setDecision(DisputeCodec.write(last)).build();
-  }
-
   /** Passes messages to the network; one that goes to several nodes in a row is encoded once. */
   @NotInlined
   @SuppressWarnings("ReferenceEquality") // The identity is meant.
@@ -198,14 +185,14 @@ final class GroupSender implements Announcer.Holder {
         source.serve(send.to(), answer);
         continue;
       }
-      if (ReadExchange.takes(message) && source.decision().round() == 0) { // Rule H14.
+      if (ReadExchange.takes(message)) {
         exchange.add(send.to(), group, message);
         continue;
       }
       if (message != written) {
         encoded = Phase2Codec.write(group, message);
         if (encoded == null) {
-          envelope = withDecision(MessageCodec.write(group, message));
+          envelope = MessageCodec.write(group, message);
         }
         written = message;
       }

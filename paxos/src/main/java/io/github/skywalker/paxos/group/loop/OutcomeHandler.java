@@ -20,8 +20,10 @@ import io.github.skywalker.paxos.group.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.group.log.CatchUpServer;
 import io.github.skywalker.paxos.group.services.GroupChanges;
+import io.github.skywalker.paxos.group.status.DisputeCodec;
 import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.protocol.core.Outcome;
+import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
@@ -124,8 +126,9 @@ public final class OutcomeHandler implements Outcome.Handler {
     } else {
       // Before the value is added: outdated machines must not execute it.
       learn(Skips.in(value, outcome.verdicts()), outcome.instance() - 1);
-      if (outcome.instance() == 1) {
-        parts.life().step(new LifeEvent.LogBegun());
+      Decision decision = DisputeCodec.decisionIn(outcome.instance(), value, outcome.verdicts());
+      if (decision != null) {
+        parts.life().step(new LifeEvent.Decided(decision));
       }
       applier
           .queue()

@@ -16,7 +16,6 @@ import io.github.skywalker.paxos.group.survey.Comparisons;
 import io.github.skywalker.paxos.group.survey.ReplicaSurvey;
 import io.github.skywalker.paxos.protocol.core.Message;
 import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
-import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import org.jspecify.annotations.Nullable;
 
@@ -80,11 +79,6 @@ public record ReplicaParts(
   @Override
   public void serve(int node, Message.Learned answer) {
     services.peers().catchUp().serve(source(), node, answer);
-  }
-
-  @Override
-  public Decision decision() {
-    return life.view().dispute().decision();
   }
 
   /** The instance up to which all chosen values can be read from the log. Thread: group loop. */

@@ -372,9 +372,14 @@ public final class Proposals {
 
   /** Queues the decision to skip a command. It is accepted although the machines have stopped. */
   public void skip(Skip skip, ProposeCallback callback) {
+    decide(Entry.SKIP, skip.encode(), callback);
+  }
+
+  /** Queues an entry that ends a wait or a dispute, which is accepted in either. */
+  public void decide(int machine, byte[] payload, ProposeCallback callback) {
     ProposeResult refused = check.takePlace(0);
     if (refused == null) {
-      enqueueBuiltIn(Entry.SKIP, skip.encode(), callback, clock.nanos());
+      enqueueBuiltIn(machine, payload, callback, clock.nanos());
     } else {
       callback.done(refused);
     }

@@ -1,11 +1,17 @@
 package io.github.skywalker.paxos.group.status;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.machine.Entry;
+import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.life.DisputeState;
 import io.github.skywalker.paxos.protocol.life.Evidence;
 import io.github.skywalker.paxos.protocol.life.Waiters;
 import io.github.skywalker.proto.DisputeRecord;
+import io.github.skywalker.util.Invariant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Converts a {@link DisputeState} to its message and back. */
 public final class DisputeCodec {
@@ -22,30 +28,51 @@ public final class DisputeCodec {
     if (evidence != null) {
       out.setEvidence(write(evidence));
     }
-    for (Waiters.Waiter each : state.waiters().all()) {
-      out.addWaitersBuilder()
-          .setNode(each.node())
-          .setInstance(each.instance())
-          .setIsSilent(each.isSilent());
-    }
+    state.waiters().all().forEach(each -> out.addWaiters(write(each)));
+    state.waiters().passed().forEach(each -> out.addPassed(write(each)));
     return out.build();
   }
 
+  private static DisputeRecord.Waiter.Builder write(Waiters.Waiter waiter) {
+    return DisputeRecord.Waiter.newBuilder()
+        .setNode(waiter.node())
+        .setGeneration(waiter.generation())
+        .setInstance(waiter.instance())
+        .setIsSilent(waiter.isSilent());
+  }
+
   public static DisputeRecord.Decided write(Decision decision) {
-    if (decision.round() == 0) {
-      return DisputeRecord.Decided.getDefaultInstance();
-    }
     DisputeRecord.Decided.Builder out =
         DisputeRecord.Decided.newBuilder()
-            .setRound(decision.round())
-            .setNode(decision.node())
             .setInstance(decision.instance())
-            .addAllKeepers(decision.keepers());
-    Evidence named = decision.named();
-    if (named != null) {
-      out.setNamed(write(named));
+            .setAfter(decision.after())
+            .setNode(decision.node())
+            .setCheckpoint(decision.checkpoint())
+            .setChecksum(decision.checksum());
+    if (decision.round() > 0) {
+      out.setRound(decision.round()).addKeepers(decision.node());
     }
-    return out.build();
+    Evidence named = decision.named();
+    return (named == null ? out : out.setNamed(write(named))).build();
+  }
+
+  /** Returns the last decision in a value; null if it has none. A restore leaves empty ones. */
+  public static @Nullable Decision decisionIn(long instance, Value value, List<Verdict> verdicts) {
+    List<Entry> entries = value.entries();
+    for (int i = entries.size() - 1; i >= 0; i--) {
+      Entry entry = entries.get(i);
+      if (entry.machine() == Entry.DECISION
+          && entry.length() > 0
+          && verdicts.get(i) == Verdict.EXECUTE) {
+        try {
+          var named = DisputeRecord.Decided.parseFrom(entry.payload());
+          return read(named.toBuilder().setInstance(instance).build());
+        } catch (InvalidProtocolBufferException malformed) {
+          throw new Invariant.Breach("The decision at instance " + instance + " is malformed");
+        }
+      }
+    }
+    return null;
   }
 
   private static DisputeRecord.Compared write(Evidence evidence) {
@@ -61,7 +88,6 @@ public final class DisputeCodec {
           .setValue(each.value())
           .setRelease(each.release())
           .setHasLoaded(each.hasLoaded())
-          .setRound(each.round())
           .setGeneration(each.generation());
     }
     return compared.build();
@@ -69,11 +95,13 @@ public final class DisputeCodec {
 
   public static Decision read(DisputeRecord.Decided in) {
     return new Decision(
-        in.getRound(),
-        in.getNode(),
         in.getInstance(),
-        List.copyOf(in.getKeepersList()),
-        in.hasNamed() ? read(in.getNamed()) : null);
+        in.getAfter(),
+        in.getNode(),
+        in.getCheckpoint(),
+        in.getChecksum(),
+        in.hasNamed() ? read(in.getNamed()) : null,
+        in.getRound());
   }
 
   public static DisputeState read(DisputeRecord in) {
@@ -87,12 +115,16 @@ public final class DisputeCodec {
           case OVERRULED -> DisputeState.Standing.OVERRULED;
           case UNPROVEN -> DisputeState.Standing.UNPROVEN;
         },
-        new Waiters(
-            in.getWaitersList().stream()
-                .map(each ->
-                    new Waiters.Waiter(each.getNode(), each.getInstance(), each.getIsSilent()))
-                .toList()),
+        new Waiters(read(in.getWaitersList()), read(in.getPassedList())),
         in.getSkipPlannedAt());
+  }
+
+  private static List<Waiters.Waiter> read(List<DisputeRecord.Waiter> in) {
+    return in.stream()
+        .map(each ->
+            new Waiters.Waiter(
+                each.getNode(), each.getGeneration(), each.getInstance(), each.getIsSilent()))
+        .toList();
   }
 
   private static Evidence read(DisputeRecord.Compared in) {
@@ -107,7 +139,6 @@ public final class DisputeCodec {
                     each.getValue(),
                     each.getRelease(),
                     each.getHasLoaded(),
-                    each.getRound(),
                     each.getGeneration()))
             .toList());
   }

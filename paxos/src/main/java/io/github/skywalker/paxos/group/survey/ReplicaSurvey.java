@@ -16,7 +16,6 @@ import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.paxos.group.status.ReplicaStatus;
 import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.life.DisputeState;
-import io.github.skywalker.paxos.protocol.life.Evidence;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.protocol.life.Survey;
@@ -29,7 +28,6 @@ import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.MachinesAsked;
 import io.github.skywalker.proto.MachinesTold;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -44,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks the other replicas of a group how far their machines have come, and answers their questions.
  * The answers also carry the skipped commands. Questions and answers spread a dispute and its
- * decision. Rules K2, K4, K7, H8, H12, H14.
+ * decision. Rules K2, K4, K7, H8, H9.
  *
  * <p>Thread: group loop, unless a method says otherwise.
  */
@@ -119,44 +117,20 @@ public final class ReplicaSurvey {
     ask(this::runningReplicas, MachinesAsked.newBuilder().setPlansSkip(true).build(), then);
   }
 
-  /** Like {@link #ask(Consumer)}, and also asks the witnesses among the members. Rule H14. */
-  public void askWithWitnesses(Consumer<SortedMap<Integer, MachinesTold>> then) {
+  /** Like {@link #ask(Supplier, Consumer)}, with a question that this replica may get too. */
+  public void askWithSelf(
+      Collection<Integer> nodes,
+      MachinesAsked question,
+      Consumer<SortedMap<Integer, MachinesTold>> then) {
     ask(
-        () -> {
-          Set<Integer> nodes = runningReplicas();
-          status.roles().witnesses().stream()
-              .filter(node -> node != context.node() && peers.facts().isUp(node))
-              .forEach(nodes::add);
-          return nodes;
-        },
-        then);
-  }
-
-  /**
-   * Asks one replica, which may be this one, for a checkpoint of an instance or a later one. Rule
-   * H12.
-   *
-   * @param then gets the answer at once, and null if there is none
-   */
-  public void askToSave(int node, long instance, Consumer<@Nullable MachinesTold> then) {
-    MachinesAsked question = MachinesAsked.newBuilder().setSavesFrom(instance).build();
-    if (node == context.node()) {
-      then.accept(answer(question).build());
-    } else {
-      ask(() -> List.of(node), question, answers -> then.accept(answers.get(node)));
-    }
-  }
-
-  /**
-   * Makes a survey if another replica has carried out other decisions. Thread: any.
-   *
-   * @param mailbox runs a task on the group loop, or drops it; the next digests then cause the
-   *     survey
-   */
-  public void compareRound(int round, Executor mailbox) {
-    if (!context.isWitness() && round != life.view().dispute().decision().round()) {
-      mailbox.execute(() -> ask(answers -> {}));
-    }
+        () -> runningReplicas().stream().filter(nodes::contains).toList(),
+        question,
+        answers -> {
+          if (nodes.contains(context.node())) {
+            answers.put(context.node(), answer(question).build());
+          }
+          then.accept(answers);
+        });
   }
 
   private void ask(
@@ -178,6 +152,7 @@ public final class ReplicaSurvey {
                         question.toBuilder()
                             .setId(id)
                             .setWaitsAt(waitsAt())
+                            .setGeneration(life.generation())
                             .setDispute(DisputeCodec.write(life.view().dispute())))),
         Inquiries.Timing.repeated(PATIENCE_NANOS, pause),
         result -> then.accept(result.answers()));
@@ -219,7 +194,10 @@ public final class ReplicaSurvey {
                   : Survey.Machines.RUNNING;
           case FAILED -> Survey.Machines.FAILED;
           case HALTED -> Survey.Machines.ENDED;
-          case OUTDATED, UNRECOGNIZED -> Survey.Machines.OUTDATED;
+          case OUTDATED, UNRECOGNIZED ->
+              DisputeCodec.read(answer.getDispute()).lacksNamedState()
+                  ? Survey.Machines.OVERRULED
+                  : Survey.Machines.OUTDATED;
         };
     return new Survey.Answer(
         machines,
@@ -228,7 +206,8 @@ public final class ReplicaSurvey {
         answer.getDeletedUpTo(),
         answer.getFailedAt(),
         answer.getMayDelete(),
-        answer.getDispute().hasEvidence());
+        answer.getDispute().hasEvidence(),
+        answer.getGeneration());
   }
 
   /**
@@ -327,88 +306,79 @@ public final class ReplicaSurvey {
       long planned = question.getDispute().getSkipPlannedAt();
       life.step(new LifeEvent.SkipPlanned(Math.max(planned, status.view().chosenUpTo() + 1)));
     }
-    Envelope.Builder answer = Envelope.newBuilder().setMachinesTold(answer(question));
-    if (context.isWitness()) { // That loop has stored the decision by then. Rule H14.
-      context.checkpointLoop().execute(() -> send(node, answer));
-    } else {
-      send(node, answer);
-    }
+    send(node, Envelope.newBuilder().setMachinesTold(answer(question)));
   }
 
   private MachinesTold.Builder answer(MachinesAsked question) {
     MachinesTold.Builder answer = describe().setId(question.getId());
     CheckpointScheduler scheduler = host.checkpoints();
     if (scheduler != null && question.getSavesFrom() > 0) {
-      answer.setSaving(save(scheduler, question.getSavesFrom()));
+      answer.setSaving(save(scheduler, question));
     } else if (scheduler != null && scheduler.claimsTrial()) {
       answer.getSavingBuilder().setIsRunning(true); // Rule C29.
     }
     return answer;
   }
 
-  /** Begins a checkpoint unless one is complete or requested. A failure is reported once. */
-  private MachinesTold.Saving save(CheckpointScheduler scheduler, long instance) {
+  /** Saves the state before a decision, and reports the end of each attempt once. Rule H9. */
+  private MachinesTold.Saving.Builder save(CheckpointScheduler scheduler, MachinesAsked question) {
+    MachinesTold.Saving.Builder answer = MachinesTold.Saving.newBuilder();
+    if (question.getNamed() == 0) { // A node of 0.8.0 would decide beside the log.
+      return answer.setFailure("its release takes part in decisions only after the upgrade");
+    }
+    boolean isNamed = question.getNamed() == context.node();
+    long wanted = question.getSavesFrom();
+    boolean hasCaughtUp = status.view().chosenUpTo() >= wanted;
+    boolean isSaved = scheduler.newest() >= wanted || life.view().isRevocable();
     CompletableFuture<Long> last = saving;
-    Throwable failure = null;
     if (last != null && last.isDone()) {
-      failure = last.handle((taken, thrown) -> thrown).join();
       saving = null;
+      if (last.isCompletedExceptionally() && !isSaved) {
+        answer.setFailure(String.valueOf(last.exceptionNow().getMessage()));
+      }
+    } else if (last == null && !isSaved && !life.view().isPinned() && (hasCaughtUp || !isNamed)) {
+      saving = isNamed ? scheduler.take() : scheduler.takeIfPossible();
     }
-    long newest = scheduler.newest();
-    if (saving == null && failure == null && newest < instance) {
-      saving = scheduler.take();
+    Decision known = life.view().dispute().decision();
+    boolean pins =
+        isNamed
+            && hasCaughtUp
+            && (isSaved || life.view().isPinned())
+            && !scheduler.isRunning()
+            && (!known.isInLog() || known.instance() <= question.getAfter());
+    if (pins) {
+      life.step(new LifeEvent.Named());
     }
-    return MachinesTold.Saving.newBuilder()
-        .setCheckpoint(newest)
-        .setIsRunning(scheduler.isRunning())
-        .setFailure(failure == null ? "" : String.valueOf(failure.getMessage()))
-        .build();
+    return answer
+        .setIsPinned(pins && life.view().isPinned())
+        .setCheckpoint(scheduler.newest())
+        .setChecksum(scheduler.newestChecksum())
+        .setIsRunning(scheduler.isRunning() || (saving != null && !isNamed));
   }
 
   private void learn(DisputeRecord record) {
-    DisputeState its = DisputeCodec.read(record);
-    if (!its.equals(DisputeState.NONE)) {
-      learn(its.decision(), its.evidence());
-    }
-  }
-
-  /** A witness tells the members at once, because a master may reach no other one. Rule H14. */
-  private void learn(Decision decision, @Nullable Evidence evidence) {
-    if (!context.isWitness()) {
-      life.step(new LifeEvent.DisputeLearned(decision, evidence));
-    } else if (decision.supersedes(life.view().dispute().decision())) {
-      life.step(new LifeEvent.DisputeLearned(decision, null));
-      ask(answers -> {});
+    DisputeState told = DisputeCodec.read(record);
+    if (!context.isWitness() && !told.equals(DisputeState.NONE)) {
+      life.step(new LifeEvent.DisputeLearned(told));
     }
   }
 
   /**
-   * Reads the decision and the skips that a message carries. Rules K4, H14. Thread: any.
+   * Reads the decision and the skips that precede their entries. Rules K4, H11. Thread: any.
    *
    * @return a task for the group loop, which must precede the handling of the message; null if the
    *     message has no news
    */
   public @Nullable Runnable newsIn(Envelope message) throws MalformedMessageException {
     ByteString skips = message.getLearned().getSkips();
-    Runnable decision = decisionIn(message);
-    if (skips.isEmpty()) {
-      return decision;
-    }
-    Runnable skipping = learning(skips);
-    return decision == null
-        ? skipping
-        : () -> {
-          decision.run();
-          skipping.run();
-        };
-  }
-
-  private @Nullable Runnable decisionIn(Envelope message) {
-    if (!message.hasDecision()) {
+    if (skips.isEmpty() && !message.hasDecision()) {
       return null;
     }
-    Decision its = DisputeCodec.read(message.getDecision());
-    return its.supersedes(life.view().dispute().decision()) ? () -> learn(its, null) : null;
+    Runnable skipping = learning(skips);
+    return () -> {
+      learn(DisputeRecord.newBuilder().setDecision(message.getDecision()).build());
+      skipping.run();
+    };
   }
 
   /**
@@ -449,13 +419,6 @@ public final class ReplicaSurvey {
         .setDispute(DisputeCodec.write(present.dispute()))
         .setGeneration(life.generation())
         .setIsRevocable(present.isRevocable());
-    CheckpointScheduler scheduler = present.isRevocable() ? host.checkpoints() : null;
-    if (scheduler != null) {
-      long stored = Math.max(applier.appliedUpTo(), applier.heldUpTo());
-      state.setResumesAt(
-          Math.max(scheduler.newest(), applier.machines().storeOwnState() ? stored : 0));
-    }
-
     MachineFailure failure = present.failure();
     if (failure != null) {
       if (present.allowsSkip()) {

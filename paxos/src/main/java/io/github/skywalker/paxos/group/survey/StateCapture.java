@@ -152,12 +152,12 @@ final class StateCapture implements StateComparison.Listener {
         (machine, digest) -> {
           Evidence named = decision.named();
           if (named != null && named.instance() == instance && named.machine() == machine) {
-            life.post(new LifeEvent.Replayed(digest));
+            life.post(new LifeEvent.Replayed(decision, digest));
           }
         },
         () -> {
           if (decision.namesDigestOf(instance)) {
-            life.post(new LifeEvent.ProofEnded(decision.round(), generation));
+            life.post(new LifeEvent.ProofEnded(decision, generation));
           }
         });
   }

@@ -128,7 +128,7 @@ public final class Mover {
         && from.getDeparture() == CatalogNode.Departure.LEAVING
         && view.replica(move.getFrom(), move.getGroup()).copy().condition()
             == StateCondition.IN_DISPUTE
-        && view.replica(move.getTo(), move.getGroup()).copy().condition() == StateCondition.FAULTY;
+        && view.replica(move.getTo(), move.getGroup()).copy().condition().isOutdated();
   }
 
   /**
@@ -265,7 +265,7 @@ public final class Mover {
 
   /**
    * Whether no other member would stay master. One that waits hands back to a member that executes
-   * (Rule H6), and a witness never leads.
+   * (Rule H1), and a witness never leads.
    */
   private boolean isOnlyCandidate(GroupFacts group) {
     Predicate<ReplicaFacts> isOther = each -> each.node() != view.self() && !each.isWitness();

@@ -144,7 +144,7 @@ public final class LocalControl implements NodeControl, BackupCheckpoints {
     if (checkpointing == null) {
       return failed("the node keeps its data in memory only");
     }
-    // An overruled replica still writes a last checkpoint, which no backup may get. Rule H18.
+    // The last checkpoint of an overruled replica must reach no backup. Rule H10.
     if (found.life().view().isRebuilding()) {
       return failed(
           "No checkpoint of group "

@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +37,8 @@ import org.slf4j.LoggerFactory;
  * and begins a step when all nodes have answered the one before:
  *
  * <ol>
- *   <li>ASK finds all members and followers.
+ *   <li>ASK finds all members and followers. It leaves out a minority whose disks are gone, because
+ *       a dispute prevents their replacement until the finalization.
  *   <li>PREPARE makes each node write its directory in the new format. Earlier versions of the
  *       library cannot start on it any more.
  *   <li>FINISH allows the features that only the new format has.
@@ -66,6 +68,7 @@ public final class FormatUpgrade {
   private final OpenCalls openCalls;
   private final PeerDirectory peers;
   private final Collection<ReadOnlyGroup> groups;
+  private final IntPredicate isLost;
 
   /** The call that this node is carrying out; null if there is none. */
   private @Nullable Call present;
@@ -79,7 +82,8 @@ public final class FormatUpgrade {
       Network network,
       OpenCalls openCalls,
       PeerDirectory peers,
-      Collection<ReadOnlyGroup> groups) {
+      Collection<ReadOnlyGroup> groups,
+      IntPredicate isLost) {
     this.self = resources.options().self();
     this.labels = resources.labels();
     this.directory = resources.storage().directory();
@@ -91,6 +95,7 @@ public final class FormatUpgrade {
     this.openCalls = openCalls;
     this.peers = peers;
     this.groups = groups;
+    this.isLost = isLost;
   }
 
   /** Returns the formats that this node uses and can read. Thread: any. */
@@ -189,9 +194,21 @@ public final class FormatUpgrade {
     }
 
     private void add(Member member) {
-      if (member.nodeId() != self.nodeId() && nodes.putIfAbsent(member.nodeId(), member) == null) {
-        pending.add(member.nodeId());
+      int id = member.nodeId();
+      if (id != self.nodeId() && !isLeftOut(id) && nodes.putIfAbsent(id, member) == null) {
+        pending.add(id);
       }
+    }
+
+    /** A node that is cut off takes all ephemeral ones for lost, and must not finalize alone. */
+    private boolean isLeftOut(int node) {
+      return isLost.test(node)
+          && groups.stream()
+              .map(ReadOnlyGroup::membership)
+              .filter(members -> members.contains(node))
+              .allMatch(members ->
+                  members.members().stream().filter(each -> !isLost.test(each.nodeId())).count()
+                      >= members.majority());
     }
 
     /** Asks the nodes that have not answered, until all have or the time is over. */

@@ -20,6 +20,9 @@ public enum StateCondition {
   /** Both of the former. Such a replica has no state besides its files and its log. */
   WAITING_IN_DISPUTE,
 
+  /** A decision has named another state, which has not arrived. This one can still be named. */
+  OVERRULED,
+
   /** The state is proven faulty, or is about to be deleted for lack of room. */
   FAULTY,
 
@@ -28,6 +31,11 @@ public enum StateCondition {
 
   /** The replica belongs to a witness. */
   NONE;
+
+  /** Returns whether the state is being replaced. */
+  public boolean isOutdated() {
+    return this == OVERRULED || this == FAULTY;
+  }
 
   /** Returns whether the replica knows that the states of its group may differ. */
   public boolean isInDispute() {

@@ -20,7 +20,7 @@ public record Copy(int node, boolean votes, StateCondition condition, long upTo,
     if (life.hasEnded()) {
       return StateCondition.UNKNOWN;
     } else if (life.isRebuilding()) {
-      return StateCondition.FAULTY;
+      return life.dispute().lacksNamedState() ? StateCondition.OVERRULED : StateCondition.FAULTY;
     } else if (life.isInDispute() || life.dispute().waiters().hasSilentOne()) {
       // The silent replica that waits may have the only right state. Rule K7.
       return life.isWaiting() ? StateCondition.WAITING_IN_DISPUTE : StateCondition.IN_DISPUTE;
@@ -36,7 +36,7 @@ public record Copy(int node, boolean votes, StateCondition condition, long upTo,
   }
 
   private static StateCondition conditionIn(Survey.Answer answer) {
-    if (answer.isInDispute()) {
+    if (answer.isInDispute() && answer.machines() != Survey.Machines.OVERRULED) {
       return answer.failedAt() > 0 ? StateCondition.WAITING_IN_DISPUTE : StateCondition.IN_DISPUTE;
     }
     return switch (answer.machines()) {
@@ -44,6 +44,7 @@ public record Copy(int node, boolean votes, StateCondition condition, long upTo,
       case RUNNING -> answer.mayDelete() ? StateCondition.FAULTY : StateCondition.INTACT;
       case FAILED -> StateCondition.WAITING;
       case OUTDATED -> StateCondition.FAULTY;
+      case OVERRULED -> StateCondition.OVERRULED;
       case ENDED -> StateCondition.UNKNOWN;
     };
   }
@@ -60,7 +61,7 @@ public record Copy(int node, boolean votes, StateCondition condition, long upTo,
 
   /** Returns whether the replica runs with a state that is not proven faulty. */
   public boolean mayBeRight() {
-    return isIntact() || (isImpaired() && condition != StateCondition.FAULTY);
+    return isIntact() || (isImpaired() && !condition.isOutdated());
   }
 
   String describe(Labels labels) {
@@ -72,6 +73,7 @@ public record Copy(int node, boolean votes, StateCondition condition, long upTo,
           case WAITING -> " waits at a command";
           case IN_DISPUTE -> " is in dispute";
           case WAITING_IN_DISPUTE -> " is in dispute, and waits at a command";
+          case OVERRULED -> " waits for the named state";
           case FAULTY -> " is being rebuilt";
           case UNKNOWN -> " does not answer for the group";
           case NONE -> " is a witness";

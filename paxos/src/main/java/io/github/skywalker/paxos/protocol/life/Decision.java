@@ -1,48 +1,58 @@
 package io.github.skywalker.paxos.protocol.life;
 
-import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statement of an operator that the state of one replica is right. Rules H9, H21.
+ * The entry with which an operator has named the right state. Rules H9, H10.
  *
- * @param round one more than that of the previous decision in the group
- * @param node the named replica
- * @param instance the first instance from which a checkpoint of a keeper has the named state
- * @param keepers the replicas that are known to have the named state. All others fetch it.
- * @param named the digests of the keepers, which the other replicas must reach by executing their
- *     logs. Null if the state can be copied, or has no known digest. Rule H11.
+ * @param instance the instance of the entry
+ * @param after the instance of the decision that the operator's node knew before
+ * @param checkpoint the instance of the named checkpoint; 0 names the state that the log yields
+ * @param checksum that of the manifest of this checkpoint
+ * @param named the digest that a replay must reach in a group without checkpoints. Rule H11.
+ * @param round 0, except for a stored decision of a version up to 0.8.0. That has no entry, and
+ *     names no checkpoint.
  */
 public record Decision(
-    int round, int node, long instance, List<Integer> keepers, @Nullable Evidence named) {
-  public static final Decision NONE = new Decision(0, 0, 0, List.of(), null);
+    long instance,
+    long after,
+    int node,
+    long checkpoint,
+    int checksum,
+    @Nullable Evidence named,
+    int round) {
+  public static final Decision NONE = new Decision(0, 0, 0, 0, 0, null, 0);
 
-  /** The greatest decision counts, also if two operators have decided at once. */
-  private static final Comparator<Decision> ORDER =
-      Comparator.comparingInt(Decision::round)
-          .thenComparingLong(Decision::instance)
-          .thenComparingInt(Decision::node);
+  public boolean isInLog() {
+    return instance > 0 && round == 0;
+  }
 
-  /** Returns whether this decision takes the place of another one. */
   public boolean supersedes(Decision other) {
-    return ORDER.compare(this, other) > 0;
+    return isInLog() && instance > other.instance;
   }
 
-  /** Returns this decision with further keepers. */
-  Decision withKeepers(List<Integer> further) {
-    List<Integer> all = Stream.concat(keepers.stream(), further.stream()).distinct().toList();
-    return new Decision(round, node, instance, all, named);
+  /** Returns whether this entry has no effect, because an overlapping call has said the same. */
+  boolean repeats(Decision earlier) {
+    return supersedes(earlier)
+        && earlier.equals(
+            new Decision(earlier.instance, after, node, checkpoint, checksum, named, round));
   }
 
-  /** Returns this decision without a keeper. */
-  Decision withoutKeeper(int keeper) {
-    List<Integer> others = keepers.stream().filter(each -> each != keeper).toList();
-    return new Decision(round, node, instance, others, named);
+  public boolean names(long itsInstance, int itsChecksum) {
+    return itsInstance == checkpoint && itsChecksum == checksum;
   }
 
-  /** Returns whether the named digests are those of an instance. */
+  /** Returns whether a checkpoint has the named state. No other machine passes the entry. */
+  boolean admits(long itsInstance, int itsChecksum) {
+    return itsInstance >= instance || names(itsInstance, itsChecksum);
+  }
+
+  /** Returns the least instance of a checkpoint that can have the named state. */
+  public long firstCheckpoint() {
+    return checkpoint > 0 ? checkpoint : instance;
+  }
+
+  /** Returns whether the named digest is that of an instance. */
   public boolean namesDigestOf(long compared) {
     return named != null && named.instance() == compared;
   }

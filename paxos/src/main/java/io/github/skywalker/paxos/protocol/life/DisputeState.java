@@ -3,14 +3,13 @@ package io.github.skywalker.paxos.protocol.life;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.util.Labels;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The knowledge of one replica about different states in its group. It is stored on the disk, and
- * the surveys spread the decision and the evidence. Rules H8 to H10.
+ * the surveys spread it. Rules H8 to H11.
  *
- * @param decision the last decision
+ * @param decision the last decision that this replica knows
  * @param evidence the difference since that decision; null if there is no dispute
  * @param since the instance of the first such evidence on this replica
  * @param waiters the replicas that have told this one of a wait since that decision
@@ -56,6 +55,11 @@ public record DisputeState(
     return standing == Standing.OVERRULED;
   }
 
+  /** Returns whether the replica has yet to get the state of the last decision. Rule I4. */
+  public boolean lacksNamedState() {
+    return isOverruled() || isUnproven();
+  }
+
   boolean isUnproven() {
     return standing == Standing.UNPROVEN;
   }
@@ -65,22 +69,10 @@ public record DisputeState(
     return standing == Standing.UNPROVEN && decision.namesDigestOf(instance);
   }
 
-  /** Returns whether the state of a node may replace that of this replica. Rules H8, H17. */
-  public boolean acceptsStateOf(int node) {
-    return !isOpen() && (!isOverruled() || decision.keepers().contains(node));
-  }
-
-  /** Adds a comparison of this node, without the digests of states that are being replaced. */
+  /** Adds a comparison of this node. The last decision has settled those of earlier instances. */
   DisputeState compared(Evidence found, int self, Skips skips) {
-    boolean isLater =
-        found.instance() > decision.instance() || decision.namesDigestOf(found.instance());
-    Evidence current =
-        found.only(each ->
-            each.round() >= decision.round()
-                || (isLater && decision.keepers().contains(each.node())));
-    // An idle group stays at the instance of the decision.
-    boolean counts = isLater || found.instance() == decision.instance();
-    return counts && current.differs() && isNews(current) ? with(current, self, skips) : this;
+    boolean counts = found.instance() >= decision.instance() && found.differs() && isNews(found);
+    return counts ? with(found, self, skips) : this;
   }
 
   /** A comparison without some members may only show again that a minority differs. */
@@ -94,7 +86,7 @@ public record DisputeState(
   /** Adds the digest that the log has yielded. It must be the named one. Rule H11. */
   DisputeState replayed(Evidence.Digest own, Skips skips) {
     Evidence named = decision.named();
-    if (named == null || standing != Standing.UNPROVEN || own.round() != decision.round()) {
+    if (named == null || !isUnproven()) {
       return this;
     }
     Evidence both = named.with(own);
@@ -104,8 +96,8 @@ public record DisputeState(
   }
 
   /** Notes that the machines have passed the named instance, and yield no digest. Rule H11. */
-  DisputeState withoutDigest(int round) {
-    return isUnproven() && round == decision.round()
+  DisputeState withoutDigest() {
+    return isUnproven()
         ? new DisputeState(
             decision,
             isOpen() ? evidence : Evidence.UNKNOWN,
@@ -116,56 +108,43 @@ public record DisputeState(
         : this;
   }
 
-  /** Notes a decision on a witness, which has no state, and only passes it on. Rule H14. */
-  DisputeState witnessed(Decision its) {
-    return its.supersedes(decision)
-        ? new DisputeState(its, null, 0, Standing.IN_USE, Waiters.NONE, skipPlannedAt)
-        : this;
-  }
-
   DisputeState withSkipPlannedAt(long instance) {
     return new DisputeState(
         decision, evidence, since, standing, waiters, Math.max(skipPlannedAt, instance));
   }
 
-  /**
-   * Adds the knowledge of another replica. A new decision overrules each state that it does not
-   * keep, whether or not this replica has seen the dispute. Rule H10.
-   *
-   * @param generation see {@link Life#generation}
-   * @param isEmpty whether this replica has no state yet
-   */
-  DisputeState merged(
-      Decision its,
-      @Nullable Evidence found,
-      int self,
-      long generation,
-      boolean isEmpty,
-      Skips skips) {
-    DisputeState next = this;
-    if (its.supersedes(decision)) {
-      next = new DisputeState(its, null, 0, Standing.IN_USE, Waiters.NONE, skipPlannedAt);
-      if (isEmpty && !isOverruled()) {
-        next = next.with(ofNewState(its));
-      } else if (!isKeptBy(its, self, generation)) {
-        next = next.overruled(self);
-      }
-    }
-    return found == null || decision.supersedes(its) ? next : next.with(found, self, skips);
+  /** Adds the evidence and the ended waits of another replica, unless a decision settles them. */
+  DisputeState merged(DisputeState other, int self, Skips skips) {
+    Evidence found = other.evidence;
+    DisputeState next = with(waiters.withEndsOf(other.waiters));
+    return found == null || (decision.supersedes(other.decision) && isSettled(found, decision))
+        ? next
+        : next.with(found, self, skips);
   }
 
-  /** A keeper may have restarted since it has answered the deciding node. */
-  private boolean isKeptBy(Decision next, int self, long generation) {
-    boolean hasOtherMachines =
-        evidence != null && evidence.contains(self) && !evidence.isOf(self, generation);
-    return next.keepers().contains(self)
-        && (next.node() == self || !(isOverruled() || hasOtherMachines));
+  private static boolean isSettled(Evidence found, Decision by) {
+    return found.instance() < by.instance();
   }
 
-  /** Notes that this replica cannot show the named state. */
-  DisputeState overruled(int self) {
-    return new DisputeState(
-        decision.withoutKeeper(self), evidence, since, Standing.OVERRULED, waiters, skipPlannedAt);
+  /** Notes a later decision, which ends the waits, and a dispute about earlier instances. */
+  DisputeState after(Decision next) {
+    DisputeState left = settledBy(next);
+    Standing kept = left.isUnproven() ? Standing.IN_USE : left.standing;
+    return new DisputeState(next, left.evidence, left.since, kept, Waiters.NONE, skipPlannedAt);
+  }
+
+  /** Ends a dispute about the instances before a decision, and does not note that decision. */
+  DisputeState settledBy(Decision next) {
+    return evidence != null && isSettled(evidence, next) ? closed() : this;
+  }
+
+  private DisputeState closed() {
+    Standing next = standing == Standing.OUTVOTED ? Standing.IN_USE : standing;
+    return new DisputeState(decision, null, 0, next, waiters, skipPlannedAt);
+  }
+
+  DisputeState overruled() {
+    return with(Standing.OVERRULED);
   }
 
   private DisputeState with(Evidence found, int self, Skips skips) {
@@ -191,61 +170,13 @@ public record DisputeState(
 
   /** Ends a dispute and the waits that a skipped command explains. Rule K5. */
   DisputeState without(Skips skips) {
-    Waiters left = waiters.without(skips);
-    return evidence != null && skips.span(since) && skips.span(evidence.instance())
-        ? new DisputeState(
-            decision, null, 0, isOverruled() ? standing : Standing.IN_USE, left, skipPlannedAt)
-        : with(left);
+    boolean isExplained = evidence != null && skips.span(since) && skips.span(evidence.instance());
+    return (isExplained ? closed() : this).with(waiters.without(skips));
   }
 
-  /** Whether a keeper or a member runs. Any other follower never becomes a source. Rule H17. */
-  boolean hasRunningSource(Survey survey, Situation now) {
-    return survey.nodes(Survey.Answer::runs).stream()
-        .anyMatch(node -> decision.keepers().contains(node) || mayBeMember(node, survey, now));
-  }
-
-  /** This replica cannot learn of a new member whose log no longer holds the change. */
-  private static boolean mayBeMember(int node, Survey survey, Situation now) {
-    return now.fullMembers().contains(node)
-        || survey.nodes(answer -> answer.deletedUpTo() > now.chosenUpTo()).contains(node);
-  }
-
-  /** Lets the members that serve, or else wait, succeed the keepers that do not. Rules H17, I3. */
-  DisputeState withSuccessors(Survey survey, Situation now) {
-    List<Integer> keepers = decision.keepers();
-    Predicate<Survey.Answer> serves =
-        !hasRunningSource(survey, now)
-            ? answer -> answer.waitsAfter(decision.instance())
-            : answer -> answer.holds(decision.instance()) && !answer.isInDispute();
-    if (!isOverruled() || survey.nodes(serves).stream().anyMatch(keepers::contains)) {
-      return this;
-    }
-    List<Integer> successors =
-        survey.nodes(serves).stream().filter(node -> mayBeMember(node, survey, now)).toList();
-    return new DisputeState(
-        decision.withKeepers(successors), evidence, since, standing, waiters, skipPlannedAt);
-  }
-
-  /** Notes that the overruled state is gone. */
+  /** Notes that the machines begin from the named checkpoint, or from the start of the log. */
   DisputeState replaced() {
-    return isOverruled() ? with(ofNewState(decision)) : this;
-  }
-
-  /** Returns the standing of a state that is built after a decision. */
-  private static Standing ofNewState(Decision last) {
-    return last.named() == null ? Standing.IN_USE : Standing.UNPROVEN;
-  }
-
-  /** Returns whether a node has a digest in the dispute, or was named in the last decision. */
-  public boolean involves(int node) {
-    return evidence != null
-        ? evidence.contains(node)
-        : !decision.equals(Decision.NONE) && decision.node() == node;
-  }
-
-  /** Returns a node, and the others that have its digest in the dispute. */
-  public List<Integer> keepersWith(int node) {
-    return evidence == null ? List.of(node) : evidence.equalTo(node);
+    return with(decision.named() == null ? Standing.IN_USE : Standing.UNPROVEN);
   }
 
   /** Describes the dispute, in the same words for all groups; null if there is none. */

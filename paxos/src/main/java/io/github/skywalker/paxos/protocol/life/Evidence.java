@@ -26,11 +26,10 @@ public record Evidence(long instance, int machine, List<Integer> members, List<D
    *
    * @param release identifies the code of the machines and the library
    * @param hasLoaded whether the machines have loaded a checkpoint since the start of the node
-   * @param round the {@link Decision#round} that the replica had carried out
    * @param generation the {@link Life#generation} of the machines; 0 if it is unknown
    */
   public record Digest(
-      int node, String value, String release, boolean hasLoaded, int round, long generation) {}
+      int node, String value, String release, boolean hasLoaded, long generation) {}
 
   /** Returns whether a majority of the members has one digest, and a node has another. */
   public boolean outvotes(int node) {
@@ -54,14 +53,8 @@ public record Evidence(long instance, int machine, List<Integer> members, List<D
     return digests.stream().anyMatch(each -> each.node == node);
   }
 
-  /** Returns whether one generation of the machines of a node has computed its digest. */
-  public boolean isOf(int node, long generation) {
-    return generation != 0
-        && digests.stream().anyMatch(each -> each.node == node && each.generation == generation);
-  }
-
   /** Returns a node and the others that have its digest. */
-  List<Integer> equalTo(int node) {
+  private List<Integer> equalTo(int node) {
     return digests.stream()
         .filter(each -> each.node == node)
         .findAny()

@@ -15,13 +15,10 @@ import java.util.stream.Stream;
  * The replicas of one group at one moment, as one node sees them. Readiness, stops, moves and the
  * health ask this record, and have no formulas of their own. Rule I7.
  *
- * @param others the replicas that are no members: the targets of a move, those that a decision has
- *     named, and a follower on this node
- * @param keepers the nodes that have the state which the last decision has named; empty if the
- *     group is not open on this node
+ * @param others the replicas that are no members: the targets of a move, and a follower on this
+ *     node
  */
-public record GroupFacts(
-    List<ReplicaFacts> members, List<ReplicaFacts> others, List<Integer> keepers) {
+public record GroupFacts(List<ReplicaFacts> members, List<ReplicaFacts> others) {
 
   /** Returns the replica on a node, which must be among the members or the others. */
   public ReplicaFacts on(int node) {
@@ -39,11 +36,6 @@ public record GroupFacts(
   /** Returns whether any member matches. */
   public boolean has(Predicate<ReplicaFacts> matches) {
     return members.stream().anyMatch(matches);
-  }
-
-  /** Returns whether any keeper matches that is no member. Other followers are no sources. */
-  public boolean hasKeepingFollower(Predicate<ReplicaFacts> matches) {
-    return others.stream().filter(each -> keepers.contains(each.node())).anyMatch(matches);
   }
 
   /** Returns whether the members that match are a majority. */

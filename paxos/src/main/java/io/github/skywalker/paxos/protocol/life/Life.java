@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life of one replica: an event in, effects out. Rules H1 to H17.
+ * The life of one replica: an event in, effects out. Rules H1 to H11.
  *
  * <pre>
  * OPENING --> SERVING
@@ -32,6 +32,9 @@ public final class Life {
 
   /** No attempt begins for this time after the survey for a skip. */
   private static final long SKIP_PAUSE_NANOS = 30_000_000_000L;
+
+  /** The time in which the entry that names a checkpoint is expected. Rule H9. */
+  private static final long PIN_NANOS = 10_000_000_000L;
 
   private final Setup setup;
   private final Output out = new Output();
@@ -68,6 +71,9 @@ public final class Life {
   /** Why the last attempt has failed; null if none has. */
   private @Nullable String setback;
 
+  /** The timer that ends {@link LifeView#isPinned}; no ticket if nothing is pinned. */
+  private long pin = Output.NO_TICKET;
+
   /** The offer for which the state is deleted if the present survey allows it; null for none. */
   private LifeEvent.@Nullable RoomLacked claim;
 
@@ -96,7 +102,7 @@ public final class Life {
 
   /**
    * Returns a number that changes whenever the state changes other than by a command: at a start,
-   * with new machines, and with a checkpoint. Rule H20.
+   * with new machines, and with a checkpoint. Rule H23.
    */
   public long generation() {
     return ((long) setup.boot() << Integer.SIZE) + loads;
@@ -113,7 +119,7 @@ public final class Life {
       return List.of();
     }
     try {
-      event.to(new Transition(now));
+      new Transition(now).take(event);
       check();
     } catch (Invariant.Breach breach) {
       var _ = out.take();
@@ -139,6 +145,9 @@ public final class Life {
     Invariant.check(
         wait == null || !wait.expectsSkip() || rebuild == null,
         "A replica replaces the machines that wait for a skip");
+    Invariant.check(
+        !hasStarted || endReason != null || !dispute.isOverruled() || rebuild != null,
+        "The machines of an overruled replica run");
     Invariant.check(claim == null || polls.areRunning(), "A claim has no survey");
     Invariant.check(!isAt(Step.COMPLETE), "A complete rebuild goes on");
     Invariant.check(
@@ -172,6 +181,7 @@ public final class Life {
         warning != null ? warning : dispute.waiters().describe(setup.labels()),
         rebuild != null && rebuild.keepsFiles(),
         state == State.REBUILDING && rebuild != null && rebuild.isRevocable(),
+        pin != Output.NO_TICKET,
         replayUpTo,
         dispute);
   }
@@ -223,7 +233,7 @@ public final class Life {
   }
 
   /** The handling of one event. */
-  private final class Transition implements LifeEvent.Handler {
+  private final class Transition {
 
     private final Situation now;
 
@@ -231,21 +241,50 @@ public final class Life {
       this.now = now;
     }
 
+    void take(LifeEvent event) {
+      switch (event) {
+        case LifeEvent.Started _ -> started();
+        case LifeEvent.VotingChanged changed -> votingChanged(changed);
+        case LifeEvent.MachineFailed(var thrown, var proves) -> machineFailed(thrown, proves);
+        case LifeEvent.ApplyFailed(var reason) -> applyFailed(reason);
+        case LifeEvent.StateUnavailable(var cause) -> stateUnavailable(cause);
+        case LifeEvent.CheckpointUnreadable unreadable -> checkpointUnreadable(unreadable);
+        case LifeEvent.FaultFound(var fault) -> faultFound(fault);
+        case LifeEvent.SkipPlanned(var decidedAt) -> skipPlanned(decidedAt);
+        case LifeEvent.SkipLearned learned -> skipLearned(learned);
+        case LifeEvent.Installed(var instance) -> installed(instance);
+        case LifeEvent.RoomLacked offer -> roomLacked(offer);
+        case LifeEvent.SpaceNeeded _ -> spaceNeeded();
+        case LifeEvent.Compared(var evidence) -> compared(evidence);
+        case LifeEvent.Replayed(var of, var own) -> prove(of, dispute.replayed(own, skips));
+        case LifeEvent.ProofEnded(var of, var its) ->
+            prove(of, its == generation() ? dispute.withoutDigest() : dispute);
+        case LifeEvent.DisputeLearned(var told) -> disputeLearned(told);
+        case LifeEvent.Named _ -> named();
+        case LifeEvent.Decided(var decision) -> decided(decision);
+        case LifeEvent.WaitHeard(var waiter) -> waitHeard(waiter);
+        case LifeEvent.ReplicaGone(var node) -> setWaiters(dispute.waiters().withoutNode(node));
+        case LifeEvent.StateComplete(var node) -> stateComplete(node);
+        case LifeEvent.StateReceived(var at, var checksum) -> stateReceived(at, checksum);
+        case LifeEvent.MachinesCreated(var hasKeptFiles) -> machinesCreated(hasKeptFiles);
+        case LifeEvent.CreationFailed(var reason) -> creationFailed(reason);
+        case LifeEvent.StepDone(var ticket) -> stepDone(ticket);
+        case LifeEvent.StepFailed failed -> stepFailed(failed);
+        case LifeEvent.StateUnusable unusable -> stateUnusable(unusable);
+        case LifeEvent.Tick(var ticket) -> tick(ticket);
+        case LifeEvent.Surveyed surveyed -> surveyed(surveyed);
+      }
+    }
+
     /* The core. */
 
-    @Override
-    public void started() {
+    private void started() {
       hasStarted = true;
       replayUpTo = now.chosenUpTo();
       if (dispute.isOpen()) {
         out.add(new LifeEffect.Warn(Objects.requireNonNull(dispute.describe(setup.labels()))));
       }
-      boolean isOnlySource =
-          dispute.decision().keepers().equals(List.of(setup.node())) || !setup.canFetch(now);
-      if ((!isEmpty() && !isOnlySource && beginsBeforeDecision()) || hasMissedProof()) {
-        setDispute(dispute.overruled(setup.node()));
-      }
-      if (dispute.isOverruled()) {
+      if (dispute.isOverruled() || hasMissedProof()) {
         overrule();
       }
       proceed();
@@ -258,8 +297,7 @@ public final class Life {
       return dispute.isUnproven() && named != null && now.storedUpTo() >= named.instance();
     }
 
-    @Override
-    public void votingChanged(LifeEvent.VotingChanged event) {
+    private void votingChanged(LifeEvent.VotingChanged event) {
       participation = event.participation();
       whyNotVoting = event.reason();
       if (participation == Participation.ENDED) {
@@ -269,8 +307,7 @@ public final class Life {
 
     /* Faults. */
 
-    @Override
-    public void machineFailed(MachineFailure thrown, boolean provesDamage) {
+    private void machineFailed(MachineFailure thrown, boolean provesDamage) {
       beginWait(thrown, provesDamage);
       if (wait != null && wait.expectsSkip()) {
         out.add(new LifeEffect.SkipAutomatically(thrown));
@@ -342,8 +379,7 @@ public final class Life {
       }
     }
 
-    @Override
-    public void skipPlanned(long decidedAt) {
+    private void skipPlanned(long decidedAt) {
       if (wait != null) {
         // A checkpoint before the skip could contain the command. Rule K5.
         setDispute(dispute.withSkipPlannedAt(decidedAt));
@@ -356,8 +392,7 @@ public final class Life {
       }
     }
 
-    @Override
-    public void applyFailed(String reason) {
+    private void applyFailed(String reason) {
       if (isAt(Step.LOADING) && setup.origin() == Setup.Origin.TYPE) {
         Objects.requireNonNull(rebuild).spoil();
         retry(reason);
@@ -366,8 +401,7 @@ public final class Life {
       }
     }
 
-    @Override
-    public void stateUnavailable(MachineFailure cause) {
+    private void stateUnavailable(MachineFailure cause) {
       if (setup.origin() == Setup.Origin.TYPE && !isAt(Step.LOADING)) {
         machineFailed(cause, false);
       } else {
@@ -376,8 +410,7 @@ public final class Life {
     }
 
     /** The release may be at fault, so an earlier state is rebuilt. Rule C27. */
-    @Override
-    public void checkpointUnreadable(LifeEvent.CheckpointUnreadable event) {
+    private void checkpointUnreadable(LifeEvent.CheckpointUnreadable event) {
       Rebuild begun = repair(StateFault.ofMachines(RepairCause.FAILED_MACHINE, event.reason()));
       failure = null;
       if (!event.canRenew()) {
@@ -386,9 +419,7 @@ public final class Life {
       proceed();
     }
 
-    @Override
-    public void faultFound(LifeEvent.FaultFound event) {
-      StateFault fault = event.fault();
+    private void faultFound(StateFault fault) {
       if (rebuild != null && rebuild.isMarked()) {
         return;
       }
@@ -404,8 +435,7 @@ public final class Life {
     }
 
     /** A state that contains the skipped command must be built again. Rule K4. */
-    @Override
-    public void skipLearned(LifeEvent.SkipLearned event) {
+    private void skipLearned(LifeEvent.SkipLearned event) {
       Skip skip = event.skip();
       if (skips.all().contains(skip)) {
         return;
@@ -449,13 +479,7 @@ public final class Life {
       }
     }
 
-    @Override
-    public void logBegun() {
-      requireNamedState();
-    }
-
-    @Override
-    public void installed(long instance) {
+    private void installed(long instance) {
       loads++;
       // Such a checkpoint may contain the skipped command. Rule K5.
       if (skips.span(instance) && (rebuild == null || !rebuild.isMarked())) {
@@ -463,14 +487,12 @@ public final class Life {
         proceed();
       } else if (wait != null && setup.origin() == Setup.Origin.LIBRARY) {
         end(wait.reason());
-      } else {
-        stateReceived(instance);
+      } else if (!dispute.isOverruled()) { // Otherwise only the checksum tells what has arrived.
+        stateReceived(instance, 0);
       }
-      requireNamedState();
     }
 
-    @Override
-    public void roomLacked(LifeEvent.RoomLacked event) {
+    private void roomLacked(LifeEvent.RoomLacked event) {
       boolean canDelete = setup.canDiscard() || setup.origin() == Setup.Origin.TYPE;
       if (hasStarted
           && canDelete
@@ -484,8 +506,7 @@ public final class Life {
       }
     }
 
-    @Override
-    public void spaceNeeded() {
+    private void spaceNeeded() {
       if (rebuild != null) {
         rebuild.refresh(skips, now);
       } else if (hasStarted && setup.hasDisk() && !polls.areRunning()) {
@@ -495,10 +516,9 @@ public final class Life {
 
     /* Disputes. */
 
-    @Override
-    public void compared(LifeEvent.Compared event) {
+    private void compared(Evidence found) {
       if (setup.hasDisk()) {
-        follow(dispute.compared(event.evidence(), setup.node(), skips));
+        follow(dispute.compared(found, setup.node(), skips));
       } else {
         warning =
             "the states of the replicas differ, and a node without a data directory cannot settle"
@@ -506,89 +526,87 @@ public final class Life {
       }
     }
 
-    @Override
-    public void replayed(Evidence.Digest digest) {
-      follow(dispute.replayed(digest, skips));
-    }
-
-    @Override
-    public void proofEnded(LifeEvent.ProofEnded event) {
-      if (event.generation() == generation()) {
-        follow(dispute.withoutDigest(event.round()));
+    private void prove(Decision of, DisputeState next) {
+      if (of.equals(dispute.decision())) {
+        follow(next);
       }
     }
 
-    @Override
-    public void disputeLearned(LifeEvent.DisputeLearned event) {
-      if (setup.isWitness()) {
-        setDispute(dispute.witnessed(event.decision()));
-        return;
+    private void disputeLearned(DisputeState told) {
+      Decision its = told.decision();
+      if (its.supersedes(dispute.decision()) && !its.repeats(dispute.decision())) {
+        heardOf(its);
       }
-      boolean isEmpty = isEmpty();
-      follow(
-          dispute.merged(
-              event.decision(), event.evidence(), setup.node(), generation(), isEmpty, skips));
+      follow(dispute.merged(told, setup.node(), skips));
+    }
+
+    /** A replica in dispute takes no checkpoint, and so may never reach the entry. Rule H10. */
+    private void heardOf(Decision its) {
+      if (dispute.isOverruled() || (!isEmpty() && now.chosenUpTo() < its.instance())) {
+        Rare.reached("H10: a survey tells of a decision before the log does");
+        decided(its);
+      } else if (!isEmpty()) { // A checkpoint with the named state has taken it past the entry.
+        follow(dispute.after(its));
+      } else {
+        follow(setup.hasCheckpoints() ? dispute.settledBy(its) : dispute.after(its).replaced());
+      }
     }
 
     private boolean isEmpty() {
       return now.chosenUpTo() == 0 && now.heldUpTo() == 0;
     }
 
-    /**
-     * Returns whether machines that begin now would reach the last decision by executing the log,
-     * which may yield another state than the named one. Rule H22.
-     */
-    private boolean beginsBeforeDecision() {
-      return setup.hasCheckpoints()
-          && !setup.isWitness()
-          && dispute.standing() == DisputeState.Standing.IN_USE
-          && now.newestCheckpoint() < dispute.decision().instance()
-          && (rebuild == null || !rebuild.isMarked());
+    private void named() {
+      if (view.isRevocable() || (rebuild == null && wait == null)) {
+        pin = out.newTicket();
+        out.add(new LifeEffect.SetTimer(pin, now.nanos() + PIN_NANOS));
+      }
     }
 
-    /** Fetches the named state if the machines of a running replica begin too early. */
-    private void requireNamedState() {
-      if (hasStarted && endReason == null && beginsBeforeDecision()) {
-        setDispute(dispute.overruled(setup.node()));
+    /** Only machines that begin from the named checkpoint pass the entry. Rule H10. */
+    private void decided(Decision entry) {
+      if (entry.repeats(dispute.decision())) {
+        Rare.reached("H9: two calls name the same checkpoint");
+        return;
+      }
+      boolean isNew = entry.supersedes(dispute.decision());
+      boolean isNamed = (isNew ? entry : dispute.decision()).node() == setup.node();
+      if (isNew) {
+        if (dispute.isOverruled()) {
+          Rare.reached("H10: a decision overtakes the fetch of an earlier one");
+        }
+        pin = isNamed ? Output.NO_TICKET : pin;
+        setDispute(dispute.after(entry));
+      } else if (dispute.isOverruled() && rebuild != null) {
+        return;
+      }
+      // A replica that knows the decision and is not overruled has loaded the named checkpoint.
+      boolean hasLoaded = !isNew && (now.newestCheckpoint() > 0 || !setup.hasCheckpoints());
+      if (dispute.isOverruled()
+          || !(isNamed || hasLoaded)
+          || !dispute.decision().names(now.newestCheckpoint(), now.checksum())
+          || (rebuild != null && rebuild.isMarked())) {
         overrule();
         proceed();
       }
     }
 
-    /** Carries out the effects of a new dispute or decision. Rules H8 to H10. */
+    /** Stores a changed dispute, and reports a new one. Rule H8. */
     private void follow(DisputeState next) {
       DisputeState before = dispute;
-      if (before.isOverruled() && !next.isOverruled() && rebuild != null && rebuild.isRevocable()) {
-        rebuild.revoke();
-        proceed(); // The mark goes first, because a restart would otherwise fetch any state.
-      }
       setDispute(next);
       if (!hasStarted) {
         return;
       }
-      boolean isDecided = next.decision().supersedes(before.decision());
-      if (isDecided && next.isOverruled()) {
-        overrule();
-        proceed();
-      } else if (next.isOpen()
+      if (next.isOpen()
           && (!before.isOpen()
               || next.standing() != before.standing()
               || next.isOutvoted() != before.isOutvoted())) {
         out.add(new LifeEffect.Warn(Objects.requireNonNull(next.describe(setup.labels()))));
         stepBegan();
-      } else if (isDecided && !next.isOpen() && hasRunningState()) {
-        out.add(new LifeEffect.Preserve(Output.NO_TICKET)); // A replay may yield another state.
       } else if (next.isUnproven() && !before.isUnproven()) {
         stepBegan();
       }
-    }
-
-    private boolean hasRunningState() {
-      return wait == null
-          && rebuild == null
-          && setup.hasDisk()
-          && setup.hasCheckpoints()
-          && now.chosenUpTo() > 0;
     }
 
     private void setDispute(DisputeState next) {
@@ -599,21 +617,14 @@ public final class Life {
     }
 
     /** Keeps the log for a replica that waits, because its state may be the right one. Rule K7. */
-    @Override
-    public void waitHeard(LifeEvent.WaitHeard event) {
-      boolean isShared = wait != null && wait.failure().instance() == event.instance();
-      if (isShared || event.round() < dispute.decision().round()) {
+    private void waitHeard(Waiters.Waiter waiter) {
+      if (wait != null && wait.failure().instance() == waiter.instance()) {
         return;
       }
-      setWaiters(dispute.waiters().with(event.node(), event.instance()).without(skips));
+      setWaiters(dispute.waiters().with(waiter).without(skips));
       if (hasStarted && watchWaiters()) {
         keepLog();
       }
-    }
-
-    @Override
-    public void replicaGone(int node) {
-      setWaiters(dispute.waiters().without(each -> each.node() == node));
     }
 
     /** Begins the surveys of the waiting replicas if they are needed. Returns whether it has. */
@@ -635,17 +646,15 @@ public final class Life {
     }
 
     private void overrule() {
+      setDispute(dispute.overruled());
       StateFault fault = StateFault.ofDecision(dispute.decision(), wait != null, setup.labels());
       if (!setup.hasDisk()) {
         end(fault.detail() + ", and a node without a data directory cannot fetch it");
         return;
       }
       Rebuild begun = rebuild != null && rebuild.isMarked() ? rebuild : repair(fault);
-      begun.overrule(dispute.decision().instance());
+      begun.overrule(dispute.decision());
       failure = null;
-      if (!setup.hasCheckpoints()) { // No state can be copied, so new machines execute the log.
-        begun.spoilFiles();
-      }
     }
 
     /* The rebuild. */
@@ -659,10 +668,6 @@ public final class Life {
         rebuild = present;
         backoff.reset();
         setback = null;
-        boolean hasState = hasStarted && wait == null && now.heldUpTo() > 0;
-        if (fault.isOfDecision() && hasState && setup.hasCheckpoints()) {
-          present.preserveFirst();
-        }
       }
       present.add(fault);
       if (wait != null) {
@@ -702,43 +707,38 @@ public final class Life {
       }
     }
 
-    @Override
-    public void stateComplete(int node) {
-      if (rebuild != null && view.acceptsStateOf(node, node == now.predecessor(), isEmpty())) {
+    private void stateComplete(int node) {
+      if (rebuild != null && view.acceptsState(node == now.predecessor(), isEmpty())) {
         rebuild.admit();
       }
     }
 
-    @Override
-    public void stateReceived(long instance) {
+    private void stateReceived(long instance, int checksum) {
       if (rebuild != null) {
         Step before = rebuild.step();
-        rebuild.received(instance, skips, now);
+        rebuild.received(instance, checksum, skips, now);
         if (rebuild.step() != before) {
           stepBegan();
         }
       }
     }
 
-    @Override
-    public void machinesCreated(LifeEvent.MachinesCreated event) {
+    private void machinesCreated(boolean hasKeptFiles) {
       if (rebuild != null) {
-        rebuild.machinesCreated(event.hasKeptFiles());
+        rebuild.machinesCreated(hasKeptFiles);
         if (isAt(Step.AWAITING_MACHINES)) {
           proceed();
         }
       }
     }
 
-    @Override
-    public void creationFailed(String reason) {
+    private void creationFailed(String reason) {
       if (rebuild != null) {
         retry("new machines cannot be created: " + reason);
       }
     }
 
-    @Override
-    public void stepDone(long ticket) {
+    private void stepDone(long ticket) {
       if (rebuild == null || !rebuild.awaits(ticket)) {
         return;
       }
@@ -746,7 +746,7 @@ public final class Life {
       rebuild.done(skips, now);
       if (hasReplaced) {
         failure = null;
-        setDispute(dispute.replaced());
+        setDispute(dispute.isOverruled() ? dispute.replaced() : dispute);
       }
       if (rebuild.step() == Step.LOADING) {
         loads++;
@@ -772,8 +772,7 @@ public final class Life {
       backoff.reset();
     }
 
-    @Override
-    public void stepFailed(LifeEvent.StepFailed event) {
+    private void stepFailed(LifeEvent.StepFailed event) {
       if (event.ticket() == Output.NO_TICKET) {
         end("its skipped commands cannot be stored: " + event.reason());
       } else if (rebuild != null && rebuild.awaits(event.ticket())) {
@@ -781,8 +780,7 @@ public final class Life {
       }
     }
 
-    @Override
-    public void stateUnusable(LifeEvent.StateUnusable event) {
+    private void stateUnusable(LifeEvent.StateUnusable event) {
       if (rebuild == null || !rebuild.awaits(event.ticket())) {
         return;
       }
@@ -804,8 +802,8 @@ public final class Life {
 
     /* Surveys. */
 
-    @Override
-    public void tick(long ticket) {
+    private void tick(long ticket) {
+      pin = ticket == pin ? Output.NO_TICKET : pin;
       polls.tick(ticket);
       if (waiters != null) {
         waiters.tick(ticket);
@@ -815,8 +813,7 @@ public final class Life {
       }
     }
 
-    @Override
-    public void surveyed(LifeEvent.Surveyed event) {
+    private void surveyed(LifeEvent.Surveyed event) {
       if (waiters != null && waiters.awaits(event.ticket())) {
         setWaiters(waiters.surveyed(dispute.waiters(), event.survey(), now));
       } else if (polls.awaits(event.ticket())) {
@@ -838,7 +835,6 @@ public final class Life {
           return;
         }
       } else if (rebuild != null) {
-        setDispute(dispute.withSuccessors(survey, now));
         rebuild.ask(survey, dispute, now);
         polls.handOver(survey, now);
       } else if (dispute.isOutvoted() || dispute.isUnproven()) {

@@ -10,116 +10,48 @@ import io.github.skywalker.machine.Skips;
  */
 public sealed interface LifeEffect {
 
-  /** Calls the method of the handler for this kind of effect. */
-  void to(Handler handler);
-
   /** The {@link LifeView} has changed. Reads and heartbeats must follow it. */
-  record Changed() implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.changed();
-    }
-  }
+  record Changed() implements LifeEffect {}
 
   /** No machine may be called from now on. */
-  record StopMachines() implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.stopMachines();
-    }
-  }
+  record StopMachines() implements LifeEffect {}
 
   /** The machines must not execute these commands. */
-  record UseSkips(Skips skips) implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.useSkips(this);
-    }
-  }
+  record UseSkips(Skips skips) implements LifeEffect {}
 
   /** A repair begins. It must be logged and counted. Rule H7. */
-  record Report(StateFault fault) implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.report(this);
-    }
-  }
+  record Report(StateFault fault) implements LifeEffect {}
 
   /**
    * The machines serve again.
    *
    * @param hasOwnState whether they have passed a failed command without a repair
    */
-  record Repaired(RepairCause cause, boolean hasOwnState) implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.repaired(this);
-    }
-  }
+  record Repaired(RepairCause cause, boolean hasOwnState) implements LifeEffect {}
 
   /** A fault lasts, and must be logged. */
-  record Warn(String warning) implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.warn(this);
-    }
-  }
+  record Warn(String warning) implements LifeEffect {}
 
   /** The replica needs an operator. Its {@code GroupListener}s must be called. */
-  record TellListeners(String reason) implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.tellListeners(this);
-    }
-  }
+  record TellListeners(String reason) implements LifeEffect {}
 
   /** The core must halt. */
-  record End(String reason) implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.end(this);
-    }
-  }
+  record End(String reason) implements LifeEffect {}
 
   /** A {@link LifeEvent.Tick} is due at a time. */
-  record SetTimer(long ticket, long nanos) implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.setTimer(this);
-    }
-  }
+  record SetTimer(long ticket, long nanos) implements LifeEffect {}
 
   /** Begins a survey, which ends with {@link LifeEvent.Surveyed}. */
-  record AskReplicas(long ticket) implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.askReplicas(this);
-    }
-  }
+  record AskReplicas(long ticket) implements LifeEffect {}
 
   /** Asks a node for a checkpoint of an instance, or of a later one. */
-  record AskForState(int node, long instance) implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.askForState(this);
-    }
-  }
+  record AskForState(int node, long instance) implements LifeEffect {}
 
   /** Hands the mastership over to a node. */
-  record HandOver(int node) implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.handOver(this);
-    }
-  }
+  record HandOver(int node) implements LifeEffect {}
 
-  /** Takes a checkpoint of the present state, if that is possible now. Rules H4, H12. */
-  record Preserve(long ticket) implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.preserve(this);
-    }
-  }
+  /** Waits for the end of the checkpoint that is being taken. */
+  record AwaitCheckpoint(long ticket) implements LifeEffect {}
 
   /**
    * Writes to the disk, in the order of the parameters.
@@ -131,76 +63,33 @@ public sealed interface LifeEffect {
    * @param skips the skipped commands
    */
   record Store(long ticket, boolean marksMachines, String mark, boolean keepsSuspect, Skips skips)
-      implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.store(this);
-    }
-  }
+      implements LifeEffect {}
 
   /**
    * Deletes the events and the files of the checkpoints. Rule H5.
    *
    * @param discardsMachines whether the machines must delete their stored state before
    */
-  record DeleteState(long ticket, boolean discardsMachines) implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.deleteState(this);
-    }
-  }
+  record DeleteState(long ticket, boolean discardsMachines) implements LifeEffect {}
 
-  /** Makes a received checkpoint the only state: deletes the older ones, and then the mark. */
-  record Adopt(long ticket, long instance) implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.adopt(this);
-    }
-  }
+  /** Makes a checkpoint the state: deletes the others below {@code keptFrom}, and then the mark. */
+  record Adopt(long ticket, long instance, long keptFrom) implements LifeEffect {}
 
   /** Writes the {@link LifeView#dispute} to the disk, after the earlier effects. */
-  record StoreDispute() implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.storeDispute();
-    }
-  }
-
-  /** Deletes the mark of the checkpoints, because an operator has named this state. */
-  record Unmark(long ticket) implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.unmark(this);
-    }
-  }
+  record StoreDispute() implements LifeEffect {}
 
   /** Begins the automatic skip of a command, if this node is its origin. Rule K8. */
-  record SkipAutomatically(MachineFailure failure) implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.skipAutomatically(this);
-    }
-  }
+  record SkipAutomatically(MachineFailure failure) implements LifeEffect {}
 
   /**
    * Reports the skip of a command that has thrown at its first execution here.
    *
    * @param resumes whether the present machines continue. Rule K9.
    */
-  record Skipped(MachineFailure failure, boolean resumes) implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.skipped(this);
-    }
-  }
+  record Skipped(MachineFailure failure, boolean resumes) implements LifeEffect {}
 
   /** A replica has failed at a command. The log must show that it is chosen, for the next start. */
-  record KeepLog() implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.keepLog();
-    }
-  }
+  record KeepLog() implements LifeEffect {}
 
   /**
    * Passes the newest usable checkpoint and the log after it to the machines. {@link
@@ -209,57 +98,5 @@ public sealed interface LifeEffect {
    * @param keepsFiles whether machines continue from the state that they have stored
    * @param upTo the instance that they must also execute before the second answer; 0 for none
    */
-  record StartMachines(long ticket, boolean keepsFiles, long upTo) implements LifeEffect {
-    @Override
-    public void to(Handler handler) {
-      handler.startMachines(this);
-    }
-  }
-
-  /** Has one method for each kind of effect. */
-  interface Handler {
-    void changed();
-
-    void stopMachines();
-
-    void useSkips(UseSkips effect);
-
-    void report(Report effect);
-
-    void repaired(Repaired effect);
-
-    void warn(Warn effect);
-
-    void tellListeners(TellListeners effect);
-
-    void end(End effect);
-
-    void setTimer(SetTimer effect);
-
-    void askReplicas(AskReplicas effect);
-
-    void askForState(AskForState effect);
-
-    void handOver(HandOver effect);
-
-    void preserve(Preserve effect);
-
-    void store(Store effect);
-
-    void deleteState(DeleteState effect);
-
-    void adopt(Adopt effect);
-
-    void storeDispute();
-
-    void unmark(Unmark effect);
-
-    void keepLog();
-
-    void skipAutomatically(SkipAutomatically effect);
-
-    void skipped(Skipped effect);
-
-    void startMachines(StartMachines effect);
-  }
+  record StartMachines(long ticket, boolean keepsFiles, long upTo) implements LifeEffect {}
 }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param warning describes a fault that needs an operator, and with which the replica continues
  * @param keepsFiles whether new machines must get the files of the former ones
  * @param isRevocable whether an overruled state still exists, so that an operator can name it
+ * @param isPinned whether the newest checkpoint must stay, because an operator names it. Rule H9.
  * @param replayUpTo the last chosen instance that the log held at the start
  */
 public record LifeView(
@@ -42,6 +43,7 @@ public record LifeView(
     @Nullable String warning,
     boolean keepsFiles,
     boolean isRevocable,
+    boolean isPinned,
     long replayUpTo,
     DisputeState dispute) {
 
@@ -63,7 +65,7 @@ public record LifeView(
     return dispute.isOpen();
   }
 
-  /** Returns whether the log may lead to the only right state. Rules H8, H16, K7. */
+  /** Returns whether the log may lead to the only right state. Rules H8, H10, K7. */
   public boolean keepsLog() {
     return dispute.isOpen() || dispute.isOverruled() || !dispute.waiters().isEmpty();
   }
@@ -80,20 +82,22 @@ public record LifeView(
 
   /** Like {@link #offersState()}, but the successor of a closing node gets any state. Rule H15. */
   public boolean offersState(boolean isToSuccessor) {
-    return isToSuccessor ? !dispute.isOverruled() : offersState();
+    boolean hasOwn = !dispute.isOverruled() || (isRevocable && dispute.decision().isInLog());
+    return isToSuccessor ? hasOwn : offersState();
   }
 
   /**
-   * Returns whether a checkpoint of a node may replace the state. Rules H4, H8, H15, K2.
+   * Returns whether a checkpoint of another node may replace the state. Rules H4, H8, H15, K2.
    *
    * @param isPredecessor whether that node closes, and this replica takes its place
    * @param isEmpty whether this replica has no state yet
    */
-  public boolean acceptsStateOf(int node, boolean isPredecessor, boolean isEmpty) {
+  public boolean acceptsState(boolean isPredecessor, boolean isEmpty) {
     boolean inherits = isPredecessor && (isEmpty || dispute.isOverruled());
     // An overruled replica first keeps its own last checkpoint for an inspection.
     return !isWaiting()
-        && (inherits || dispute.acceptsStateOf(node))
+        && !isPinned
+        && (inherits || !dispute.isOpen())
         && (!dispute.isOverruled() || wantedInstance > 0);
   }
 
@@ -103,6 +107,11 @@ public record LifeView(
   public boolean allowsSkip() {
     MachineFailure.First first = failure == null ? null : failure.first();
     return isWaiting() && !isInDispute() && first != null && (expectsSkip || first.canRenew());
+  }
+
+  /** Returns whether a checkpoint can have the right state, as far as a decision tells. */
+  public boolean admits(long instance, int checksum) {
+    return !dispute.isOverruled() || dispute.decision().admits(instance, checksum);
   }
 
   public boolean isWaiting() {

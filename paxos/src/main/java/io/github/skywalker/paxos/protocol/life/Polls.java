@@ -55,7 +55,7 @@ final class Polls {
         .toList();
   }
 
-  /** A master that executes nothing would hold up proposals and wake-ups. Rule H6. */
+  /** A master that executes nothing would hold up proposals and wake-ups. Rule H1. */
   void handOver(Survey survey, Situation now) {
     List<Integer> running = runningMembers(survey, now);
     if (now.leads() && !running.isEmpty()) {

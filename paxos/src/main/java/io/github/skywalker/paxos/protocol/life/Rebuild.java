@@ -1,12 +1,15 @@
 package io.github.skywalker.paxos.protocol.life;
 
+import com.google.common.primitives.Longs;
 import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.Rare;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The one remedy for a fault of the state: the replica gets an intact state, and starts its
@@ -25,9 +28,8 @@ final class Rebuild {
     DEFERRED,
     /** The last attempt has failed. */
     PAUSING,
-    PRESERVING,
+    SETTLING,
     STORING,
-    UNMARKING,
     DELETING,
     FETCHING,
     ADOPTING,
@@ -45,15 +47,6 @@ final class Rebuild {
     NEW
   }
 
-  /** A checkpoint of another node that is not adopted yet, and may be on the disk. */
-  private enum Arrival {
-    NONE,
-    /** Its sender is a keeper of the last decision. */
-    ADMITTED,
-    /** Its sender was chosen before the last decision. */
-    OUTDATED
-  }
-
   private final Setup setup;
   private final Output out;
   private StateFault fault;
@@ -63,29 +56,26 @@ final class Rebuild {
 
   /* The work that is left. */
   private long pauseNanos;
-  private boolean mustPreserve;
-  private boolean mustUnmark;
+  private boolean mustSettle;
   private boolean mustKeepSuspect;
   private boolean mustMarkMachines;
   private String unstoredMark = "";
   private boolean mustDelete;
   private boolean mustFetch;
 
-  /** Whether the checkpoints of this replica are unusable. */
-  private boolean isMarked;
+  /** Why the checkpoints of this replica are unusable; empty if they are not. */
+  private String mark = "";
 
   private boolean hasAdopted;
 
-  /** The instance of the decision whose state is fetched; 0 if there is none. */
-  private long decidedAt;
+  /** The decision whose state is fetched; null if there is none. */
+  private @Nullable Decision decision;
 
-  private Arrival arrival = Arrival.NONE;
+  /** Whether a checkpoint of another node is complete, and may be on the disk. */
+  private boolean hasArrival;
 
   /** See {@link LifeView#wantedInstance}. */
   private long wanted;
-
-  /** The least instance of a checkpoint from which the own log leads to the present. */
-  private long usable;
 
   private int requests;
 
@@ -121,7 +111,11 @@ final class Rebuild {
 
   /** Whether only a decision speaks against the present state, and that state still exists. */
   boolean isRevocable() {
-    return fault.isOfDecision() && isMarked && arrival == Arrival.NONE && !mustMarkMachines;
+    return step == Step.FETCHING && isOnlyOverruled();
+  }
+
+  private boolean isOnlyOverruled() {
+    return decision != null && mark.equals(StateFault.OVERRULED_MARK) && !hasArrival;
   }
 
   /** Returns the newest fault. */
@@ -149,35 +143,26 @@ final class Rebuild {
 
   /** Whether the checkpoints are known to be unusable, and no other one has arrived yet. */
   boolean isMarked() {
-    return isMarked;
+    return !mark.isEmpty();
   }
 
   /* Facts. Each change is followed by advance(). */
 
-  /** Notes that the running machines take a last checkpoint. Call it before {@link #add}. */
-  void preserveFirst() {
-    mustPreserve = true;
-  }
-
   /** Adds a fault, also the first one. */
   void add(StateFault found) {
-    mustPreserve &= found.equals(fault) && step == Step.DEFERRED;
     fault = found;
     pauseNanos = 0;
     keepsFiles = false;
-    mustUnmark &= found.mark().isEmpty();
     if (!found.mark().isEmpty() && setup.hasCheckpoints()) {
-      unstoredMark = found.mark();
-      isMarked = true;
+      mark = found.mark();
+      unstoredMark = mark;
     }
     // A skipped command may be the one that has thrown, so no other node need have a state.
-    mustFetch = isMarked || (found.cause() == RepairCause.DAMAGED_FILE && setup.hasCheckpoints());
+    mustFetch = isMarked() || (found.cause() == RepairCause.DAMAGED_FILE && setup.hasCheckpoints());
     if (step == Step.LOADING) {
       machines = Machines.IDLE;
     }
-    if (!mustPreserve) {
-      out.add(new LifeEffect.StopMachines());
-    }
+    out.add(new LifeEffect.StopMachines());
   }
 
   /** Notes that the present state must be deleted before the new one arrives. */
@@ -201,56 +186,25 @@ final class Rebuild {
     mustMarkMachines = true;
   }
 
-  /** Notes that the newest checkpoint is an intact state of another node. */
-  void adopted() {
-    mustKeepSuspect = false;
-    mustFetch = false;
-    isMarked = false;
-    hasAdopted = true;
-    decidedAt = 0;
-    arrival = Arrival.NONE;
-  }
-
-  /** Notes that only a state of a keeper counts, from the instance of a decision on. Rule H17. */
-  void overrule(long instance) {
-    decidedAt = Math.max(1, instance);
-    if (step == Step.ADOPTING) {
-      unstoredMark = fault.mark(); // The abandoned step may have deleted it.
-    }
-    if (step == Step.ADOPTING || arrival != Arrival.NONE) {
-      arrival = Arrival.OUTDATED;
+  /** Notes that only a checkpoint with the state of a decision counts. Rule H10. */
+  void overrule(Decision last) {
+    if (setup.hasCheckpoints()) {
+      decision = last;
+      mustSettle = true; // A later checkpoint of this replica would hide the named one.
+      unstoredMark = mark; // An abandoned adoption may have deleted it.
+    } else {
+      spoilFiles(); // No state can be copied, so new machines execute the log. Rule H11.
     }
   }
 
-  /** Notes that the checkpoint of an accepted node is about to become durable. */
+  /** Notes that the checkpoint of another node is about to become durable. */
   void admit() {
-    arrival = Arrival.ADMITTED;
+    hasArrival = true;
   }
 
   /** Notes that the next step begins after a pause. Rule H7. */
   void pause(long nanos) {
     pauseNanos = Math.max(pauseNanos, nanos);
-  }
-
-  /**
-   * Notes that a later decision has named this state. Its last checkpoint is still completed,
-   * because the new machines may throw before they write one. Rule H16.
-   */
-  void revoke() {
-    fault =
-        StateFault.ofMachines(fault.cause(), "an operator has named this state after another one");
-    mustKeepSuspect = false;
-    unstoredMark = "";
-    mustFetch = false;
-    isMarked = false;
-    decidedAt = 0;
-    mustUnmark = true;
-    keepsFiles = true;
-    pauseNanos = 0;
-    spoil();
-    if (!mustPreserve) {
-      out.add(new LifeEffect.StopMachines());
-    }
   }
 
   /** Machines with the former files are of no use if a fault was found during their creation. */
@@ -273,16 +227,19 @@ final class Rebuild {
     boolean needsMachines =
         machines == Machines.SPOILED
             || (machines == Machines.IDLE && setup.origin() == Setup.Origin.TYPE);
+    boolean hasNamed = hasNamedCheckpoint(skips, now);
+    mustKeepSuspect &= !hasNamed;
     if (pauseNanos > 0) {
       begin(Step.PAUSING, new LifeEffect.SetTimer(ticket, now.nanos() + pauseNanos));
-    } else if (mustPreserve) {
-      begin(Step.PRESERVING, new LifeEffect.Preserve(ticket));
+    } else if (mustSettle) {
+      begin(Step.SETTLING, new LifeEffect.AwaitCheckpoint(ticket));
     } else if (mustKeepSuspect || mustMarkMachines || !unstoredMark.isEmpty()) {
       begin(Step.STORING, store(ticket, skips));
-    } else if (mustUnmark) {
-      begin(Step.UNMARKING, new LifeEffect.Unmark(ticket));
+    } else if (hasNamed) {
+      Rare.reached("H10: an overruled replica has the named checkpoint itself");
+      adopt(now.newestCheckpoint(), now);
     } else if (mustDelete && !needsMachines) {
-      Invariant.check(isMarked, "A state is deleted, and its checkpoints are not marked");
+      Invariant.check(isMarked(), "A state is deleted, and its checkpoints are not marked");
       begin(Step.DELETING, new LifeEffect.DeleteState(ticket, machines != Machines.NEW));
     } else if (mustFetch && !mustDelete) {
       step = Step.FETCHING;
@@ -290,7 +247,7 @@ final class Rebuild {
     } else if (needsMachines) {
       step = Step.AWAITING_MACHINES;
     } else {
-      Invariant.check(!isMarked, "Machines start from a checkpoint that is marked as unusable");
+      Invariant.check(!isMarked(), "Machines start from a checkpoint that is marked as unusable");
       begin(Step.STARTING, new LifeEffect.StartMachines(ticket, keepsFiles, upTo));
     }
   }
@@ -300,15 +257,36 @@ final class Rebuild {
     out.add(effect);
   }
 
-  /** The new state contains all values that this replica has executed, so reads never go back. */
+  /** The replica may have been named itself, or have received the checkpoint before a restart. */
+  private boolean hasNamedCheckpoint(Skips skips, Situation now) {
+    long newest = now.newestCheckpoint();
+    return decision != null
+        && decision.isInLog()
+        && isOnlyOverruled()
+        && decision.admits(newest, now.checksum())
+        && (newest > 0 || decision.node() == setup.node())
+        && logContinues(newest, skips, now);
+  }
+
+  private static boolean logContinues(long checkpoint, Skips skips, Situation now) {
+    return checkpoint >= now.deletedUpTo() && !skips.span(checkpoint);
+  }
+
   private void want(Skips skips, Situation now) {
-    usable = Math.max(Math.max(1, decidedAt), now.heldUpTo());
+    requests = 0;
+    // Only a decision takes a replica back. Otherwise the state has all that it has executed.
+    boolean goesBack = decision != null && decision.isInLog();
+    wanted = Longs.max(1, now.heldUpTo(), goesBack ? 0 : now.chosenUpTo());
     for (Skip skip : skips.all()) {
       // An earlier checkpoint may contain the skipped command. Rule K5.
-      usable = Math.max(usable, skip.decidedAt());
+      wanted = Math.max(wanted, skip.decidedAt());
     }
-    wanted = Math.max(usable, now.chosenUpTo());
-    requests = 0;
+    if (decision != null) {
+      long named = decision.checkpoint();
+      boolean takesNamed =
+          named > 0 && now.heldUpTo() < decision.instance() && logContinues(named, skips, now);
+      wanted = takesNamed ? named : Math.max(wanted, decision.instance());
+    }
   }
 
   /**
@@ -333,69 +311,68 @@ final class Rebuild {
         dispute.isOpen() && dispute.isOverruled() && now.predecessor() != 0
             // The closing node hands over a state that may be the right one. Rule H15.
             ? List.of(now.predecessor())
-            : survey.nodes(answer -> answer.holds(wanted) && !answer.isInDispute()).stream()
-                .filter(dispute::acceptsStateOf)
+            : survey.nodes(this::isSource).stream()
                 .sorted(Comparator.comparing(node -> node != dispute.decision().node()))
                 .toList();
-    if (sources.isEmpty() && wanted > 0 && decidedAt > 0 && setup.origin() == Setup.Origin.TYPE) {
-      sources = settleForWaitingKeepers(survey, dispute, now);
-    }
     if (wanted > 0 && !sources.isEmpty() && !now.isArriving()) {
       int node = sources.get(requests++ / REQUESTS_PER_NODE % sources.size());
       out.add(new LifeEffect.AskForState(node, wanted));
     }
   }
 
-  /**
-   * Returns the keepers that wait, if no source runs. They write no new checkpoint, so this replica
-   * takes their last one, and serves when it has executed its log after it. Rule H17.
-   */
-  private List<Integer> settleForWaitingKeepers(
-      Survey survey, DisputeState dispute, Situation now) {
-    long least = Math.max(usable, now.heldUpTo());
-    List<Integer> keepers =
-        survey.nodes(answer -> answer.waitsAfter(least)).stream()
-            .filter(dispute::acceptsStateOf)
-            .toList();
-    // A checkpoint of another sender is on the disk, and only a later one replaces it.
-    if (keepers.isEmpty() || arrival != Arrival.NONE || dispute.hasRunningSource(survey, now)) {
-      return List.of();
-    }
-    wanted = least;
-    upTo = now.chosenUpTo();
-    return keepers;
+  /** A replica that waits writes no checkpoint, but may have the named one. */
+  private boolean isSource(Survey.Answer answer) {
+    return !answer.isInDispute()
+        && (answer.holds(wanted) || (decision != null && answer.waitsAfter(wanted)));
   }
 
-  /** Notes a checkpoint of another node. */
-  void received(long instance, Skips skips, Situation now) {
-    if (decidedAt > 0 && arrival != Arrival.ADMITTED) {
-      arrival = Arrival.OUTDATED;
-      wanted = wanted == 0 ? 0 : Math.max(wanted, instance); // The right one must replace it.
-    } else if (wanted > 0 && instance >= wanted) {
+  /** Notes a checkpoint of another node. A decision may have followed its admission. */
+  void received(long instance, int checksum, Skips skips, Situation now) {
+    boolean isRight =
+        decision == null
+            || (hasArrival && decision.admits(instance, checksum) && instance >= now.deletedUpTo());
+    hasArrival = false;
+    if (isRight && wanted > 0 && instance >= wanted) {
       ticket = out.newTicket();
       wanted = 0;
-      begin(Step.ADOPTING, new LifeEffect.Adopt(ticket, instance));
-    } else if (step == Step.STARTING) {
+      adopt(instance, now);
+    } else if (step == Step.STARTING || (step == Step.FETCHING && !isRight)) {
       advance(skips, now); // The start may have found an older checkpoint.
     }
+  }
+
+  private void adopt(long instance, Situation now) {
+    long keptFrom = instance;
+    if (decision != null) {
+      keptFrom = Math.max(instance, decision.instance());
+      upTo = now.chosenUpTo();
+    }
+    if (instance < now.newestCheckpoint()) {
+      Rare.reached("H10: a replica goes back to the named checkpoint");
+    } else if (instance == 0) {
+      spoil(); // No checkpoint resets the machines.
+    }
+    begin(Step.ADOPTING, new LifeEffect.Adopt(ticket, instance, keptFrom));
   }
 
   /** Notes that the present step is complete. */
   void done(Skips skips, Situation now) {
     switch (step) {
       case PAUSING -> pauseNanos = 0;
-      case UNMARKING -> mustUnmark = false;
-      case PRESERVING -> {
-        mustPreserve = false;
-        out.add(new LifeEffect.StopMachines());
-      }
+      case SETTLING -> mustSettle = false;
       case STORING -> {
         mustKeepSuspect = false;
         mustMarkMachines = false;
         unstoredMark = "";
       }
       case DELETING -> mustDelete = false;
-      case ADOPTING -> adopted();
+      case ADOPTING -> {
+        mustKeepSuspect = false;
+        mustFetch = false;
+        mark = "";
+        hasAdopted = true;
+        decision = null;
+      }
       case STARTING -> {
         step = Step.LOADING;
         return;
@@ -414,7 +391,7 @@ final class Rebuild {
   String describe() {
     return fault.detail()
         + switch (step) {
-          case DEFERRED, PRESERVING, STORING, DELETING, FETCHING, ADOPTING, PAUSING, UNMARKING ->
+          case DEFERRED, SETTLING, STORING, DELETING, FETCHING, ADOPTING, PAUSING ->
               mustFetch
                   ? ". The machines wait for a checkpoint of another member"
                   : ". The machines have stopped";

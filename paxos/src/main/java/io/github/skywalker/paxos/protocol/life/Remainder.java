@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 
 /**
  * Decides whether a group can do without some replicas, from the votes and the states that would
- * remain. Each step that gives up a replica, or approves a stop, asks {@link #obstacle}. Rules I2,
- * I3, I4, I5.
+ * remain. Each step that gives up a replica, or approves a stop, asks {@link #obstacle}. Rules I3,
+ * I4.
  *
  * @param leaving the replicas that the step removes, deletes or stops
  * @param remaining the other members after the step
@@ -61,6 +61,9 @@ public record Remainder(List<Copy> leaving, List<Copy> remaining, long needed) {
         "the states differ, or a replica that has waited at a command is silent, and each state may"
             + " be the only right one",
         "Name the replica whose state is right"),
+    DECISION(
+        "most full members lack the state that a decision has named",
+        "Wait until they have fetched it, or name another one"),
     WAIT(
         "a replica that waits at a command may have the only right state",
         "Correct the cause that its node reports"),
@@ -104,6 +107,9 @@ public record Remainder(List<Copy> leaving, List<Copy> remaining, long needed) {
   /** Returns why a step must not be made now; empty if it may. */
   public Optional<Reason> obstacle(Step step) {
     boolean isAutomatic = step != Step.REMOVE && step != Step.STOP;
+    if (step != Step.LEAVE && step != Step.STOP && awaitsNamedState()) {
+      return Optional.of(Reason.DECISION);
+    }
     if (leaving.isEmpty()) {
       return Optional.empty();
     }
@@ -156,6 +162,13 @@ public record Remainder(List<Copy> leaving, List<Copy> remaining, long needed) {
     return 2 * remaining.stream().filter(Copy::votes).count() > members;
   }
 
+  private boolean awaitsNamedState() {
+    List<Copy> full =
+        Stream.concat(leaving.stream(), remaining.stream()).filter(Remainder::isFull).toList();
+    return full.stream().anyMatch(copy -> copy.condition() == StateCondition.OVERRULED)
+        && 2 * full.stream().filter(Copy::mayBeRight).count() <= full.size();
+  }
+
   /** A replica that is down, or has yet to hear of the dispute, has one of the states too. */
   private boolean isDisputed(Copy copy, boolean isAutomatic) {
     return copy.condition().isInDispute()
@@ -191,6 +204,9 @@ public record Remainder(List<Copy> leaving, List<Copy> remaining, long needed) {
     }
     if (step != Step.LEAVE && leaving.stream().anyMatch(Copy::isIntact)) {
       return copy.isIntact();
+    }
+    if (step == Step.LEAVE && copy.condition() == StateCondition.OVERRULED) {
+      return leaving.stream().noneMatch(Copy::mayBeRight); // It can still be named. Rule H15.
     }
     // Members whose machines have all stopped can be restarted in turn.
     return step == Step.STOP ? isFull(copy) : copy.mayBeRight();

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.protocol.life;
 
+import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Presence;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Tenure;
 
@@ -12,30 +13,23 @@ public enum Remedy {
   REPAIR_MEMBERS(
       "Start the members that are down, and correct the faults that the others report. If they are"
           + " lost for good, recover the group; if the catalog lacks its majority too, recover that"
-          + " first. If only the state that a decision has named is lost, name another one with"
-          + " \"skywalker resolve-dispute\""),
+          + " first"),
   NAME_STATE(
       "See \"skywalker dispute GROUP\", and name the right one with \"skywalker resolve-dispute"
           + " GROUP NODE\""),
   CORRECT_MACHINE(
       "Deploy a corrected machine, because the members wait at a command or hang. \"skywalker"
           + " failed-command GROUP\" shows a command that throws"),
-  ADD_FOLLOWER(
-      "Only a follower has a usable state, and its machines have stopped. Before its node stops,"
-          + " make it a member, as with \"skywalker move GROUP MEMBER NODE\""),
-  START_FOLLOWER(
-      "The follower with the named state is down. Start its node. If that state is lost, name"
-          + " another one with \"skywalker resolve-dispute\", or restore a backup"),
+  AWAIT_NAMED_STATE(
+      "The members wait for the state that a decision has named. If its node is down, start it. If"
+          + " that state is lost, name another one with \"skywalker resolve-dispute GROUP NODE\""),
   RECOVER_GROUP(
       "The missing members are not expected to return. Start their nodes, or run"
           + " \"skywalker recover-group\""),
   RECOVER_CLUSTER(
       "The catalog lacks its majority too. Check the links of this node. If the other nodes are"
           + " lost, recover the catalog, or restore a backup"),
-  RESTORE(
-      "No member has a usable state. If the state that a decision has named is lost, name another"
-          + " one with \"skywalker resolve-dispute\". Otherwise restore a backup, or delete the"
-          + " group");
+  RESTORE("No member has a usable state. Restore a backup, or delete the group");
 
   public final String advice;
 
@@ -60,13 +54,8 @@ public enum Remedy {
         return CORRECT_MACHINE;
       } else if (group.has(each -> !each.isWitness() && isComing(each))) {
         return NONE;
-      } else if (group.hasKeepingFollower(ReplicaFacts::hasState)) {
-        // The members fetch a state that runs. Only a member can pass on one that waits (G26).
-        return group.hasKeepingFollower(each -> each.hasState() && each.executes())
-            ? NONE
-            : ADD_FOLLOWER;
-      } else if (group.hasKeepingFollower(each -> !each.isUp() && mayReturn(each))) {
-        return START_FOLLOWER;
+      } else if (group.has(each -> each.copy().condition() == StateCondition.OVERRULED)) {
+        return AWAIT_NAMED_STATE;
       }
     } else if (group.most(each -> each.votes() || isComing(each))) {
       return NONE;

@@ -11,7 +11,9 @@ import java.util.List;
  *     witnesses; 0 if this node is no member
  * @param chosenUpTo the last instance that this node knows to be chosen
  * @param heldUpTo the last instance in the machines or the checkpoints, or deleted from the log
+ * @param deletedUpTo the last instance that the log no longer holds
  * @param newestCheckpoint the instance of the newest checkpoint; 0 if there is none
+ * @param checksum that of this checkpoint
  * @param leads whether this node is master
  * @param isArriving whether a checkpoint of another node is arriving
  * @param storedUpTo the last instance that the machines have not executed themselves, because their
@@ -24,7 +26,9 @@ public record Situation(
     int neededFullMembers,
     long chosenUpTo,
     long heldUpTo,
+    long deletedUpTo,
     long newestCheckpoint,
+    int checksum,
     boolean leads,
     boolean isArriving,
     long storedUpTo,

@@ -15,7 +15,8 @@ public record StateFault(RepairCause cause, String detail, String mark) {
   /** The mark with which version 0.5.0 has begun to replace an outvoted state, without proof. */
   public static final String OUTVOTED_MARK = RepairCause.DIFFERENT_STATE.name();
 
-  private static final String OVERRULED_MARK = "OVERRULED";
+  /** The mark of checkpoints against which only a decision speaks. */
+  public static final String OVERRULED_MARK = "OVERRULED";
 
   /** Returns a fault that leaves the checkpoints usable. */
   static StateFault ofMachines(RepairCause cause, String detail) {
@@ -39,7 +40,7 @@ public record StateFault(RepairCause cause, String detail, String mark) {
     return new StateFault(RepairCause.DAMAGED_FILE, detail, file);
   }
 
-  /** Returns the fault of a replica against which an operator has decided. Rule H9. */
+  /** Returns the fault of a replica against which an operator has decided. Rule H10. */
   static StateFault ofDecision(Decision decision, boolean hasFailed, Labels labels) {
     return new StateFault(
         hasFailed ? RepairCause.FAILED_MACHINE : RepairCause.DIFFERENT_STATE,
@@ -47,11 +48,6 @@ public record StateFault(RepairCause cause, String detail, String mark) {
             + labels.ofNode(decision.node())
             + " as the right one",
         OVERRULED_MARK);
-  }
-
-  /** Returns whether only a decision speaks against the state. */
-  boolean isOfDecision() {
-    return mark.equals(OVERRULED_MARK);
   }
 
   /** Returns the fault for which an earlier process has written a {@link #mark}. */

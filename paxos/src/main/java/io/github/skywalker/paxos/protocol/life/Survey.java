@@ -23,6 +23,8 @@ public record Survey(SortedMap<Integer, Answer> answers) {
     FAILED,
     /** Their state is being replaced, so their instance means nothing. */
     OUTDATED,
+    /** Likewise, because a decision has named another state. */
+    OVERRULED,
     ENDED
   }
 
@@ -33,6 +35,7 @@ public record Survey(SortedMap<Integer, Answer> answers) {
    * @param failedAt the instance at which a machine has failed; 0 if none has
    * @param mayDelete whether the replica is about to delete its state. Rule H5.
    * @param isInDispute whether the replica knows of different digests. Rule H8.
+   * @param generation see {@link Life#generation}
    */
   public record Answer(
       Machines machines,
@@ -41,11 +44,16 @@ public record Survey(SortedMap<Integer, Answer> answers) {
       long deletedUpTo,
       long failedAt,
       boolean mayDelete,
-      boolean isInDispute) {
+      boolean isInDispute,
+      long generation) {
+
+    boolean isOutdated() {
+      return machines == Machines.OUTDATED || machines == Machines.OVERRULED;
+    }
 
     /** Returns whether the replica has executed an instance. */
     public boolean hasExecuted(long instance) {
-      return machines != Machines.OUTDATED && appliedUpTo >= instance;
+      return !isOutdated() && appliedUpTo >= instance;
     }
 
     /** Returns whether the machines execute values, also if they serve no request. */
@@ -60,7 +68,7 @@ public record Survey(SortedMap<Integer, Answer> answers) {
 
     /** Returns whether the replica waits after an instance, and may offer its last checkpoint. */
     boolean waitsAfter(long instance) {
-      return machines == Machines.FAILED && appliedUpTo >= instance && !isInDispute;
+      return machines == Machines.FAILED && appliedUpTo >= instance;
     }
   }
 

@@ -2,10 +2,11 @@ package io.github.skywalker.paxos.protocol.life;
 
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.util.Labels;
-import java.util.ArrayList;
+import io.github.skywalker.util.Rare;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,16 +14,27 @@ import org.jspecify.annotations.Nullable;
  * only right state, and needs the log after that command. Rule K7.
  *
  * @param all ordered by node id
+ * @param passed the point at which each former waiter had ended its wait. A replica that was down
+ *     then learns from it that its stored wait is stale.
  */
-public record Waiters(List<Waiter> all) {
-  public static final Waiters NONE = new Waiters(List.of());
+public record Waiters(List<Waiter> all, List<Waiter> passed) {
+  public static final Waiters NONE = new Waiters(List.of(), List.of());
 
   /**
    * One replica that waits.
    *
+   * @param generation its {@link Life#generation}; 0 if that is unknown
    * @param isSilent whether it has not answered the last survey
    */
-  public record Waiter(int node, long instance, boolean isSilent) {}
+  public record Waiter(int node, long generation, long instance, boolean isSilent) {
+    private boolean isEndedBy(Waiter end) {
+      return node == end.node
+          && generation != 0
+          && (generation == end.generation
+              ? instance <= end.instance
+              : generation < end.generation);
+    }
+  }
 
   public boolean isEmpty() {
     return all.isEmpty();
@@ -37,15 +49,18 @@ public record Waiters(List<Waiter> all) {
     return all.stream().anyMatch(Waiter::isSilent);
   }
 
-  Waiters with(int node, long instance) {
-    List<Waiter> next = new ArrayList<>(without(each -> each.node == node).all);
-    next.add(new Waiter(node, instance, false));
-    next.sort(Comparator.comparingInt(Waiter::node));
-    return new Waiters(List.copyOf(next));
+  Waiters with(Waiter wait) {
+    return passed.stream().anyMatch(wait::isEndedBy) ? this : new Waiters(put(all, wait), passed);
+  }
+
+  private static List<Waiter> put(List<Waiter> list, Waiter added) {
+    return Stream.concat(list.stream().filter(each -> each.node != added.node), Stream.of(added))
+        .sorted(Comparator.comparingInt(Waiter::node))
+        .toList();
   }
 
   Waiters without(Predicate<Waiter> hasEnded) {
-    return new Waiters(all.stream().filter(hasEnded.negate()).toList());
+    return new Waiters(all.stream().filter(hasEnded.negate()).toList(), passed);
   }
 
   /** Forgets the waits at skipped commands. */
@@ -53,24 +68,47 @@ public record Waiters(List<Waiter> all) {
     return without(each -> skips.all().stream().anyMatch(skip -> skip.instance() == each.instance));
   }
 
+  Waiters withoutNode(int node) {
+    Predicate<Waiter> stays = each -> each.node != node;
+    return new Waiters(all.stream().filter(stays).toList(), passed.stream().filter(stays).toList());
+  }
+
+  /** Ends the waits that another replica has seen end. */
+  Waiters withEndsOf(Waiters other) {
+    Waiters next = this;
+    for (Waiter end : other.passed) {
+      if (all.stream().anyMatch(each -> each.isEndedBy(end))) {
+        Rare.reached("K7: another replica ends a stale wait");
+        next = next.ended(end);
+      }
+    }
+    return next;
+  }
+
+  private Waiters ended(Waiter end) {
+    return new Waiters(withoutNode(end.node).all, put(passed, end));
+  }
+
   /**
-   * Notes the silent replicas, and forgets those that no longer need the log.
+   * Notes the silent replicas, and ends the waits of those that no longer need the log.
    *
    * @param checkpoint the instance up to which the log would be deleted
    */
   Waiters after(Survey survey, long checkpoint) {
-    List<Waiter> next = new ArrayList<>();
+    Waiters next = this;
     for (Waiter each : all) {
       Survey.Answer answer = survey.answers().get(each.node);
       if (answer == null || answer.machines() == Survey.Machines.ENDED) {
-        next.add(new Waiter(each.node, each.instance, true));
+        next = next.with(new Waiter(each.node, each.generation, each.instance, true));
       } else if (answer.failedAt() > 0
-          || (answer.machines() != Survey.Machines.OUTDATED
-              && !answer.hasExecuted(Math.max(each.instance, checkpoint)))) {
-        next.add(new Waiter(each.node, each.instance, false));
+          || (!answer.isOutdated() && !answer.hasExecuted(Math.max(each.instance, checkpoint)))) {
+        next = next.with(new Waiter(each.node, each.generation, each.instance, false));
+      } else {
+        long reached = Math.max(each.instance, answer.appliedUpTo());
+        next = next.ended(new Waiter(each.node, answer.generation(), reached, false));
       }
     }
-    return new Waiters(List.copyOf(next));
+    return next;
   }
 
   /** Describes the silent replicas, in the same words for all groups; null if there are none. */

@@ -63,7 +63,9 @@ public final class HeartbeatCodec {
               .setFounders(mark.founders())
               .setFastFailover(mark.fastFailover())
               .setMachinesStopped(mark.machinesStopped())
-              .setWaits(mark.condition() == StateCondition.WAITING_IN_DISPUTE)
+              .setWaits(
+                  mark.condition() == StateCondition.WAITING_IN_DISPUTE
+                      || mark.condition() == StateCondition.OVERRULED)
               .setFault(fault(mark.condition()))
               .addAllVersions(write(mark.versions()))
               .setTypes(mark.versions().types())
@@ -245,7 +247,7 @@ public final class HeartbeatCodec {
     return switch (condition) {
       case WAITING -> GroupMark.Fault.WAITING;
       case IN_DISPUTE, WAITING_IN_DISPUTE -> GroupMark.Fault.DISPUTED;
-      case FAULTY -> GroupMark.Fault.FAULTY;
+      case OVERRULED, FAULTY -> GroupMark.Fault.FAULTY;
       case INTACT, HANGS, UNKNOWN, NONE -> GroupMark.Fault.NO_FAULT;
     };
   }
@@ -255,7 +257,7 @@ public final class HeartbeatCodec {
       case WAITING -> StateCondition.WAITING;
       case DISPUTED ->
           mark.getWaits() ? StateCondition.WAITING_IN_DISPUTE : StateCondition.IN_DISPUTE;
-      case FAULTY -> StateCondition.FAULTY;
+      case FAULTY -> mark.getWaits() ? StateCondition.OVERRULED : StateCondition.FAULTY;
       case UNRECOGNIZED -> StateCondition.UNKNOWN;
       case NO_FAULT -> mark.getMachinesStopped() ? StateCondition.HANGS : StateCondition.INTACT;
     };

@@ -14,7 +14,6 @@ import io.github.skywalker.paxos.protocol.core.Message;
 import io.github.skywalker.paxos.protocol.core.Outcome;
 import io.github.skywalker.paxos.protocol.core.Ready;
 import io.github.skywalker.paxos.protocol.core.TestUser;
-import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayDeque;
@@ -40,11 +39,6 @@ class GroupSenderTest {
           @Override
           public void serve(int node, Message.Learned answer) {
             throw new AssertionError("No test sends values for catching up");
-          }
-
-          @Override
-          public Decision decision() {
-            return Decision.NONE;
           }
         };
     return new GroupSender(group, new Recorder(), source, announcer, exchange, null);

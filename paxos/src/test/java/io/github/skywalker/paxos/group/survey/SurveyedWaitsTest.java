@@ -21,7 +21,7 @@ final class SurveyedWaitsTest {
           null,
           0,
           DisputeState.Standing.IN_USE,
-          new Waiters(List.of(new Waiters.Waiter(WAITER, 10, true))),
+          new Waiters(List.of(new Waiters.Waiter(WAITER, 1, 10, true)), List.of()),
           0);
 
   private static MachinesTold logAfter(long deletedUpTo) {

@@ -69,7 +69,7 @@ final class MoveCheckTest {
             .addAllMembers(List.of(1, 2, 3))
             .setMove(CatalogMove.newBuilder().setFrom(1).setTo(4))
             .build();
-    GroupFacts facts = new GroupFacts(List.of(on(1), on(2), on(3)), List.of(on(4)), List.of());
+    GroupFacts facts = new GroupFacts(List.of(on(1), on(2), on(3)), List.of(on(4)));
     Map<Integer, Site> sites = new HashMap<>();
     for (int node = 1; node <= 4; node++) {
       boolean isUp = !lost.contains(node);

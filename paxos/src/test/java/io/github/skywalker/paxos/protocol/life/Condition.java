@@ -193,8 +193,7 @@ record Condition(List<Place> places, boolean isInDispute, boolean isEphemeral) {
         IntStream.range(0, places.size())
             .mapToObj(node -> factsOf(node, places.get(node)))
             .toList(),
-        List.of(factsOf(NEW_NODE, new Place(State.RUNS, false, false))),
-        List.of());
+        List.of(factsOf(NEW_NODE, new Place(State.RUNS, false, false))));
   }
 
   private ReplicaFacts factsOf(int node, Place place) {

@@ -28,18 +28,23 @@ import org.junit.jupiter.api.Test;
 final class LifeTest {
 
   private static final long CHOSEN = 10;
+
+  /* The checksums of the checkpoints of this replica, and of another one. */
+  private static final int OWN = 11;
+  private static final int FOREIGN = 22;
+
   private static final Answer HEALTHY =
-      new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, 0, false, false);
-  private static final Answer BEHIND = new Answer(Machines.RUNNING, 3, 3, 0, 0, false, false);
+      new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, 0, false, false, 1);
+  private static final Answer BEHIND = new Answer(Machines.RUNNING, 3, 3, 0, 0, false, false, 1);
   private static final Answer FAILED =
-      new Answer(Machines.FAILED, CHOSEN - 1, CHOSEN, 0, CHOSEN, false, false);
+      new Answer(Machines.FAILED, CHOSEN - 1, CHOSEN, 0, CHOSEN, false, false, 1);
   private static final LifeEvent THROWS =
       new LifeEvent.MachineFailed(
           new MachineFailure(7, CHOSEN, 1001, "bug", null, List.of()), false);
   private static final LifeEvent DAMAGE =
       new LifeEvent.FaultFound(StateFault.ofFile("table", "rotten"));
   private static final LifeEvent NO_ROOM = new LifeEvent.RoomLacked(100, List.of(1, 2, 3));
-  private static final LifeEvent RECEIVED = new LifeEvent.StateReceived(CHOSEN);
+  private static final LifeEvent RECEIVED = new LifeEvent.StateReceived(CHOSEN, 0);
 
   private Life life;
   private List<Integer> members = List.of(1, 2, 3);
@@ -47,6 +52,9 @@ final class LifeTest {
   private boolean leads;
   private long nanos;
   private long stored;
+  private long deleted;
+  private long newest = 5;
+  private int checksum = OWN;
   private long stepTicket;
   private long surveyTicket;
 
@@ -66,7 +74,10 @@ final class LifeTest {
   /** Steps the life, and compares its state and the names of its effects. */
   private List<LifeEffect> expect(LifeEvent event, State state, String names) {
     List<LifeEffect> effects =
-        life.step(event, new Situation(nanos, members, 2, CHOSEN, 9, 5, leads, false, stored, 0));
+        life.step(
+            event,
+            new Situation(
+                nanos, members, 2, CHOSEN, 9, deleted, newest, checksum, leads, false, stored, 0));
     for (LifeEffect effect : effects) {
       if (effect instanceof LifeEffect.AskReplicas ask) {
         surveyTicket = ask.ticket();
@@ -150,7 +161,7 @@ final class LifeTest {
     leads = true;
     expect(THROWS, State.WAITING, "KeepLog SetTimer AskReplicas");
     expect(answers(HEALTHY, HEALTHY), State.WAITING, "HandOver TellListeners SetTimer");
-    assertFalse(life.view().acceptsStateOf(2, false, false));
+    assertFalse(life.view().acceptsState(false, false));
     expect(NO_ROOM, State.WAITING, "");
     for (long seconds : List.of(2L, 4L, 8L, 16L, 32L, 60L, 60L)) {
       beginsAttempt();
@@ -210,7 +221,7 @@ final class LifeTest {
         List.of(new LifeEffect.AskForState(3, CHOSEN), new LifeEffect.HandOver(3)),
         expect(answers(FAILED, HEALTHY), State.REBUILDING, "AskForState HandOver SetTimer")
             .subList(0, 2));
-    rebuilds(new LifeEvent.StateReceived(CHOSEN - 1), "");
+    rebuilds(new LifeEvent.StateReceived(CHOSEN - 1, 0), "");
     assertFalse(life.view().needsMachines());
 
     rebuilds(RECEIVED, "Adopt");
@@ -224,7 +235,7 @@ final class LifeTest {
 
   @Test
   void aStaticReplicaAsksForARestartUnlessItHasFailedInTheReplay() {
-    Answer ahead = new Answer(Machines.RUNNING, CHOSEN + 1, CHOSEN, 0, 0, false, false);
+    Answer ahead = new Answer(Machines.RUNNING, CHOSEN + 1, CHOSEN, 0, 0, false, false, 1);
     for (long instance : List.of(CHOSEN + 1, CHOSEN)) {
       start(Origin.PROGRAM);
       expect(thrown(instance, null), State.WAITING, "KeepLog AskReplicas");
@@ -272,152 +283,185 @@ final class LifeTest {
             1001,
             List.of(1, 2, 3),
             IntStream.range(0, digests.length())
-                .mapToObj(i ->
-                    new Evidence.Digest(i + 1, digests.substring(i, i + 1), "1.0", false, 0, 0))
+                .mapToObj(
+                    i -> new Evidence.Digest(i + 1, digests.substring(i, i + 1), "1.0", false, 0))
                 .toList()));
   }
 
   /** Opens a replica without checkpoints that must still show its digest of instance 8. */
-  private void openUnproven() {
-    Evidence.Digest right = new Evidence.Digest(2, "a", "1.0", false, 0, 0);
+  private Decision openUnproven() {
+    Evidence.Digest right = new Evidence.Digest(2, "a", "1.0", false, 0);
     Decision decision =
-        new Decision(1, 2, CHOSEN, List.of(2), new Evidence(8, 1001, members, List.of(right)));
+        new Decision(CHOSEN, 0, 2, 0, 0, new Evidence(8, 1001, members, List.of(right)), 0);
     life =
         new Life(
             new Setup(7, 1, 1, Origin.TYPE, false, true, false, true, 100, Labels.NONE),
             Skips.NONE,
             new DisputeState(decision, null, 0, DisputeState.Standing.UNPROVEN, Waiters.NONE, 0));
+    return decision;
   }
 
   @Test
   void aReplicaWithoutCheckpointsServesAfterARestartWhenItHasShownTheNamedDigest() {
-    openUnproven();
+    Decision decision = openUnproven();
     rebuilds(new LifeEvent.Started(), "AskReplicas");
-    rebuilds(new LifeEvent.ProofEnded(1, life.generation() - 1), "");
+    rebuilds(new LifeEvent.ProofEnded(decision, life.generation() - 1), "");
 
-    Evidence.Digest own = new Evidence.Digest(1, "a", "1.0", false, 1, life.generation());
-    expect(new LifeEvent.Replayed(own), State.SERVING, "StoreDispute");
-    expect(new LifeEvent.ProofEnded(1, life.generation()), State.SERVING, "");
+    Evidence.Digest own = new Evidence.Digest(1, "a", "1.0", false, life.generation());
+    expect(new LifeEvent.Replayed(decision, own), State.SERVING, "StoreDispute");
+    expect(new LifeEvent.ProofEnded(decision, life.generation()), State.SERVING, "");
   }
 
   @Test
   void machinesWhoseFilesHavePassedTheNamedDigestExecuteTheLogAgain() {
     stored = 9;
-    openUnproven();
+    var _ = openUnproven();
     rebuilds(new LifeEvent.Started(), "StoreDispute StopMachines Report Store");
   }
 
-  private static LifeEvent named(int round, int node) {
+  private static Decision decision(long instance, int node, long checkpoint) {
+    return new Decision(instance, 0, node, checkpoint, node == 1 ? OWN : FOREIGN, null, 0);
+  }
+
+  private static LifeEvent named(long instance, int node, long checkpoint) {
+    return new LifeEvent.Decided(decision(instance, node, checkpoint));
+  }
+
+  private static LifeEvent told(Decision decision, Evidence evidence) {
     return new LifeEvent.DisputeLearned(
-        new Decision(round, node, CHOSEN, List.of(node), null), null);
+        new DisputeState(decision, evidence, 0, DisputeState.Standing.IN_USE, Waiters.NONE, 0));
   }
 
   @Test
   void onlyAMajorityServesAndOnlyADecisionEndsTheDispute() {
     start(Origin.TYPE);
     expect(compared(5, "ab"), State.DISPUTED, "StoreDispute Warn AskReplicas");
-    assertFalse(life.view().offersState() || life.view().acceptsStateOf(2, false, false));
+    assertFalse(life.view().offersState() || life.view().acceptsState(false, false));
     expect(NO_ROOM, State.DISPUTED, "");
     expect(compared(5, "aba"), State.SERVING, "StoreDispute Warn AskReplicas");
     expect(compared(6, "ab"), State.SERVING, ""); // Only the known minority differs.
     expect(compared(7, "abc"), State.DISPUTED, "StoreDispute Warn AskReplicas");
     expect(compared(8, "abb"), State.DISPUTED, "StoreDispute Warn AskReplicas");
     expect(compared(9, "bbb"), State.DISPUTED, "");
-    expect(named(1, 1), State.SERVING, "StoreDispute Preserve");
-    expect(compared(CHOSEN + 1, "abb"), State.SERVING, ""); // Digests of the overruled states.
+    expect(named(CHOSEN, 1, 5), State.SERVING, "StoreDispute");
+    expect(compared(CHOSEN - 1, "abb"), State.SERVING, ""); // Digests of the overruled states.
+    expect(told(Decision.NONE, Evidence.UNKNOWN), State.SERVING, "");
+    expect(compared(CHOSEN, "abb"), State.DISPUTED, "StoreDispute Warn AskReplicas");
   }
 
-  /** Lets a decision for node 3 overrule a replica that knows of no dispute. */
-  private void fetchesFromThird() {
+  /** Lets a decision for a checkpoint of node 3 overrule a replica that knows of no dispute. */
+  private void fetchesFromThird(long checkpoint) {
     start(Origin.PROGRAM);
-    rebuilds(named(1, 3), "StoreDispute Report Preserve");
-    rebuilds(done(), "StopMachines Store");
-    assertFalse(life.view().acceptsStateOf(3, false, false));
+    rebuilds(
+        named(CHOSEN, 3, checkpoint),
+        "StoreDispute StoreDispute StopMachines Report AwaitCheckpoint");
+    rebuilds(done(), "Store");
+    assertFalse(life.view().acceptsState(false, false));
     rebuilds(done(), "AskReplicas");
-    assertTrue(life.view().acceptsStateOf(3, false, false));
+    assertTrue(life.view().acceptsState(false, false) && life.view().isRevocable());
   }
 
   @Test
-  void aDecisionThatArrivesInALaterDisputeDeletesNoState() {
-    fetchesFromThird();
-    Decision decision = life.view().dispute().decision();
-    rebuilds(
-        new LifeEvent.DisputeLearned(decision, Evidence.UNKNOWN), "StoreDispute Warn AskReplicas");
-    assertFalse(life.view().acceptsStateOf(3, false, false));
+  void anOverruledReplicaGoesBackToTheNamedCheckpointOfAReplicaThatWaits() {
+    fetchesFromThird(4);
+    assertEquals(
+        new LifeEffect.AskForState(3, 4),
+        expect(answers(FAILED, FAILED), State.REBUILDING, "AskForState SetTimer").get(0));
+    assertFalse(life.view().admits(4, OWN) || life.view().admits(CHOSEN - 1, FOREIGN));
+    rebuilds(new LifeEvent.StateComplete(3), "");
+    assertFalse(life.view().isRevocable());
+    List<LifeEffect> adoption =
+        expect(new LifeEvent.StateReceived(4, FOREIGN), State.REBUILDING, "Adopt");
+    assertEquals(new LifeEffect.Adopt(stepTicket, 4, CHOSEN), adoption.get(0));
+    rebuilds(done(), "StartMachines StoreDispute");
+    rebuilds(done(), "");
+    expect(done(), State.SERVING, "Repaired");
+  }
+
+  @Test
+  void aReplicaWithoutTheLogAfterTheNamedCheckpointNeedsOneAfterTheDecision() {
+    deleted = 5;
+    fetchesFromThird(4);
+    assertEquals(CHOSEN, life.view().wantedInstance());
+  }
+
+  @Test
+  void aReplicaInALaterDisputeAcceptsNoState() {
+    fetchesFromThird(4);
+    rebuilds(told(decision(CHOSEN, 3, 4), Evidence.UNKNOWN), "StoreDispute Warn AskReplicas");
+    assertFalse(life.view().acceptsState(false, false));
     rebuilds(new LifeEvent.StateComplete(3), "");
     assertTrue(life.view().isRevocable());
-  }
-
-  @Test
-  void theFetchedStateContainsTheInstanceOfTheDecision() {
-    fetchesFromThird();
-    Decision ahead = new Decision(2, 3, CHOSEN + 5, List.of(3), null);
-    rebuilds(new LifeEvent.DisputeLearned(ahead, null), "StoreDispute AskReplicas");
-    assertEquals(CHOSEN + 5, life.view().wantedInstance());
   }
 
   @Test
   void aStateThatWasAdmittedBeforeTheLastDecisionIsNotAdopted() {
-    fetchesFromThird();
+    fetchesFromThird(4);
     rebuilds(new LifeEvent.StateComplete(3), "");
-    rebuilds(named(2, 2), "StoreDispute AskReplicas");
-    rebuilds(new LifeEvent.StateReceived(CHOSEN + 1), "");
-    assertEquals(CHOSEN + 1, life.view().wantedInstance());
+    rebuilds(named(CHOSEN + 1, 2, 7), "StoreDispute AwaitCheckpoint");
+    rebuilds(done(), "Store");
+    rebuilds(done(), "AskReplicas");
+    rebuilds(new LifeEvent.StateReceived(CHOSEN, FOREIGN), "");
 
     rebuilds(new LifeEvent.StateComplete(2), "");
-    rebuilds(new LifeEvent.StateReceived(CHOSEN + 1), "Adopt");
+    rebuilds(new LifeEvent.StateReceived(7, FOREIGN), "Adopt");
   }
 
   @Test
   void aDecisionDuringTheAdoptionBeginsTheFetchAgain() {
-    fetchesFromThird();
+    fetchesFromThird(4);
     rebuilds(new LifeEvent.StateComplete(3), "");
     rebuilds(RECEIVED, "Adopt");
     LifeEvent adopted = done();
-    rebuilds(named(2, 2), "StoreDispute Store");
+    rebuilds(named(CHOSEN + 1, 2, 7), "StoreDispute AwaitCheckpoint");
     rebuilds(adopted, "");
+    rebuilds(done(), "Store");
     rebuilds(done(), "AskReplicas");
     assertTrue(life.view().dispute().isOverruled());
-    assertFalse(life.view().isRevocable());
   }
 
   @Test
-  void aMemberThatServesIsAskedWhileTheKeepersAreSilent() {
-    Answer serving = new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, 0, false, false);
-    Survey withoutKeeper = new Survey(new TreeMap<>(Map.of(2, serving)));
-    fetchesFromThird();
-    rebuilds(
-        new LifeEvent.Surveyed(surveyTicket, withoutKeeper), "StoreDispute AskForState SetTimer");
+  void anOverruledReplicaThatIsNamedAcceptsNoStateAndThenLoadsItsOwnCheckpoint() {
+    fetchesFromThird(4);
+    rebuilds(new LifeEvent.Named(), "SetTimer");
+    assertFalse(life.view().acceptsState(false, false));
+    rebuilds(named(CHOSEN + 1, 1, 5), "StoreDispute AwaitCheckpoint");
+    rebuilds(done(), "Store");
+    rebuilds(done(), "Adopt");
+    assertFalse(life.view().isPinned());
   }
 
   @Test
-  void anOverruledStateIsPreservedAndThenFetchedOnlyFromTheKeepers() {
-    start(Origin.PROGRAM);
-    LifeEvent differs = compared(8, "aab");
-    expect(differs, State.SERVING, "StoreDispute Warn AskReplicas");
-    rebuilds(named(1, 3), "StoreDispute Report Preserve");
-    rebuilds(done(), "StopMachines Store");
-    rebuilds(done(), "AskReplicas");
-    assertEquals(
-        new LifeEffect.AskForState(3, CHOSEN),
-        expect(answers(HEALTHY, HEALTHY), State.REBUILDING, "AskForState SetTimer").get(0));
-    assertTrue(life.view().isRevocable());
-    rebuilds(new LifeEvent.StateComplete(3), "");
-    assertFalse(life.view().isRevocable());
-    rebuilds(RECEIVED, "Adopt");
-    rebuilds(done(), "StartMachines StoreDispute");
-    rebuilds(done(), "");
-    expect(done(), State.SERVING, "Repaired");
-    expect(differs, State.SERVING, ""); // The digest of the former state has taken long.
-  }
-
-  /** Without that checkpoint, machines that throw soon afterwards have no state to pass on. */
-  @Test
-  void anOverruledReplicaThatIsNamedCompletesItsLastCheckpoint() {
+  void aCheckpointStaysPinnedOnlyForATime() {
     start(Origin.TYPE);
-    rebuilds(named(1, 3), "StoreDispute Report Preserve");
-    rebuilds(named(2, 1), "Preserve StoreDispute");
-    rebuilds(done(), "StopMachines Unmark");
+    LifeEffect timer = expect(new LifeEvent.Named(), State.SERVING, "SetTimer").get(0);
+    assertTrue(life.view().isPinned());
+    expect(new LifeEvent.Tick(((LifeEffect.SetTimer) timer).ticket()), State.SERVING, "");
+    assertFalse(life.view().isPinned());
+  }
+
+  @Test
+  void theNamedNodeIsOverruledIfItHasAnotherCheckpointOfTheSameInstance() {
+    checksum = FOREIGN;
+    start(Origin.TYPE);
+    rebuilds(named(CHOSEN, 1, 5), "StoreDispute StoreDispute StopMachines Report AwaitCheckpoint");
+  }
+
+  @Test
+  void theSecondOfTwoEqualDecisionsHasNoEffect() {
+    start(Origin.TYPE);
+    expect(named(CHOSEN - 1, 1, 5), State.SERVING, "StoreDispute");
+    newest = CHOSEN - 1;
+    expect(named(CHOSEN, 1, 5), State.SERVING, "");
+  }
+
+  @Test
+  void aSurveyOverrulesOnlyAReplicaThatHasNotPassedTheEntry() {
+    start(Origin.TYPE);
+    expect(told(decision(CHOSEN, 3, 4), null), State.SERVING, "StoreDispute");
+    rebuilds(
+        told(decision(CHOSEN + 2, 2, CHOSEN + 1), null),
+        "StoreDispute StoreDispute StopMachines Report AwaitCheckpoint");
   }
 
   @Test
@@ -440,14 +484,14 @@ final class LifeTest {
   @Test
   void theStateIsDeletedFirstOnlyWhileAllOtherFullMembersKeepIt() {
     start(Origin.PROGRAM);
-    Answer deleting = new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, 0, true, false);
-    Answer rebuilding = new Answer(Machines.OUTDATED, CHOSEN, CHOSEN, 0, 0, false, false);
+    Answer deleting = new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, 0, true, false, 1);
+    Answer rebuilding = new Answer(Machines.OUTDATED, CHOSEN, CHOSEN, 0, 0, false, false, 1);
     for (Answer doubtful : List.of(BEHIND, FAILED, deleting, rebuilding)) {
       expect(NO_ROOM, State.SERVING, "AskReplicas");
       assertTrue(life.view().mayDelete());
       life.step(
           answers(HEALTHY, doubtful),
-          new Situation(0, members, 2, CHOSEN, 9, 5, false, false, 0, 0));
+          new Situation(0, members, 2, CHOSEN, 9, 0, 5, 0, false, false, 0, 0));
       assertEquals(State.SERVING, life.view().state());
       assertFalse(life.view().mayDelete());
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The replicas that a group can do without. Rules I2 to I5. */
+/** The replicas that a group can do without. Rules I3, I4. */
 final class RemainderTest {
   private static final long NEEDED = 10;
 

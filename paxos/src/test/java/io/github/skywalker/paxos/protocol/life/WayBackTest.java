@@ -56,8 +56,7 @@ final class WayBackTest {
         });
 
     assertEquals(List.of(), deadEnds.stream().limit(12).toList(), deadEnds.size() + " in all");
-    EnumSet<Remedy> outsideModel =
-        EnumSet.of(Remedy.RECOVER_CLUSTER, Remedy.ADD_FOLLOWER, Remedy.START_FOLLOWER);
+    EnumSet<Remedy> outsideModel = EnumSet.of(Remedy.RECOVER_CLUSTER, Remedy.AWAIT_NAMED_STATE);
     assertEquals(EnumSet.complementOf(outsideModel), used);
   }
 
@@ -125,8 +124,8 @@ final class WayBackTest {
             !isRepairable.test(each) ? each : each.in(each.isWitness() ? State.RUNS : started));
       }
       case NAME_STATE -> {
-        require(group.isInDispute() && group.has(Place::runs), "no state can be named (H12)");
-        require(group.most(Place::isOpen), "too few members learn of the decision (H13)");
+        require(group.isInDispute() && group.has(Place::runs), "no state can be named (H9)");
+        require(group.most(Place::isOpen), "too few members learn of the decision (H9)");
         yield group.withoutDispute().map(each -> each.votes() ? each.in(State.RUNS) : each);
       }
       case CORRECT_MACHINE -> rollOut(group);
@@ -146,7 +145,7 @@ final class WayBackTest {
             "a restore gives up a state");
         yield group.withoutDispute().map(each -> new Place(State.RUNS, each.isWitness(), false));
       }
-      case ADD_FOLLOWER, START_FOLLOWER -> throw new Refusal("no follower has a state");
+      case AWAIT_NAMED_STATE -> throw new Refusal("no decision was made");
       case RECOVER_CLUSTER -> throw new Refusal("the catalog works");
     };
   }

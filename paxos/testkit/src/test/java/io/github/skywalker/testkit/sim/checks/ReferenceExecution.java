@@ -333,7 +333,7 @@ public final class ReferenceExecution {
   private int read(long instance, int number, Entry entry) {
     ByteBuffer payload = entry.payload();
     switch (entry.machine()) {
-      case Entry.TIME_RESET, Entry.FEED -> {}
+      case Entry.TIME_RESET, Entry.FEED, Entry.DECISION -> {}
       case Entry.RAISE_VERSIONS -> raise(instance, VersionRaise.of(entry));
       case Entry.SKIP -> skip(instance, entry.node(), payload.getLong(), payload.getInt());
       case Entry.SESSION, Entry.RUN -> {

@@ -39,6 +39,9 @@ public final class DisputeOperator {
   private final Divergences divergences;
   private final SplittableRandom decisions;
 
+  /** Asks a host to finalize the upgrade, without which a decision is refused. */
+  private final Consumer<Host> finalize;
+
   /** The time of the last decision in each group. */
   private final Map<Integer, Long> decidedAt = new HashMap<>();
 
@@ -53,7 +56,9 @@ public final class DisputeOperator {
 
   private Optional<Outsider> outsider = Optional.empty();
 
-  public DisputeOperator(Script script, Agenda agenda, Divergences divergences) {
+  public DisputeOperator(
+      Script script, Agenda agenda, Divergences divergences, Consumer<Host> finalize) {
+    this.finalize = finalize;
     this.divergences = divergences;
     this.script = script;
     this.agenda = agenda;
@@ -311,6 +316,8 @@ public final class DisputeOperator {
                 hasNamed.run();
               } else if (failure == null && result.detail().contains("no member has the log")) {
                 giveUpRightState(group);
+              } else if (failure == null && result.detail().contains("finalize-upgrade")) {
+                script.fabric.scheduler().after(0, () -> finalize.accept(host));
               }
               then.accept(status);
             });

@@ -117,10 +117,10 @@ final class MixedRun {
     this.operator = new BusyOperator(script, agenda, oracle, faults.crashes(), managed);
     this.releaseOperator = new ReleaseOperator(script, agenda, faults.crashes(), releases);
     this.divergences = new Divergences(script);
-    this.disputes = new DisputeOperator(script, agenda, divergences);
+    this.format = new OlderFormat(script, operator);
+    this.disputes = new DisputeOperator(script, agenda, divergences, format::tryToFinalize);
     this.requests = new SpecialRequests(script, agenda, clients, operator, releases);
     this.feeds = new FeedsRun(script, agenda, oracle, faults, managed, operator, clients);
-    this.format = new OlderFormat(script, operator);
     this.deployments =
         new Deployments(stage, managed, releases, releaseOperator, clients, divergences);
     this.convergence = new Convergence(script, oracle, managed, operator, clients);
@@ -315,7 +315,7 @@ final class MixedRun {
 
   /** Returns false if the run has failed, or a group has lost its majority with the disks. */
   private boolean recover() {
-    releases.releaseCorrections(); // A former member that waits keeps its replica. Rule I5.
+    releases.releaseCorrections(); // A former member that waits keeps its replica. Rule I4.
     for (Host host : script.hosts) {
       releases.install(host, releaseOperator.newest());
       if (host.isUp()

@@ -89,6 +89,9 @@ public final class Pairs {
       if (hasOlderFormat() && List.of(first.kind, second.kind).contains(Feature.AUTOMATIC_SKIPS)) {
         return "a group skips no command by itself before the upgrade is finalized";
       }
+      if (hasOlderFormat() && List.of(first, second).contains(new Part(Feature.WRONG_DECISIONS))) {
+        return "a decision needs the newest format";
+      }
       return EnumSet.of(first.nodes(), second.nodes())
               .equals(EnumSet.of(Feature.Nodes.FIXED, Feature.Nodes.EPHEMERAL))
           ? "an ephemeral node never keeps its name without its disk"

@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
+import io.github.skywalker.api.Dispute;
 import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.GroupReport.State;
@@ -149,7 +150,7 @@ final class RebuildsRun {
     }
   }
 
-  /** Asks for a single replica for a while. Rules I4, I5. */
+  /** Asks for a single replica for a while. Rule I4. */
   private void requireNoRemoval(Host observer) {
     Catalog catalog = ManagedScript.catalog(observer);
     cluster.call("fewer replicas", () -> catalog.setReplicas(TableCluster.NAME, 1));
@@ -262,27 +263,12 @@ final class RebuildsRun {
     requireNoRemoval(writer);
     requireNoRepair(table.hosts);
 
-    awaitComparisonOfAll(writer); // The digests from before the restarts keep no replica.
-    decide(cluster.anyOf(right));
+    Host named = cluster.anyOf(right);
+    decide(named);
     wrong.forEach(victim -> awaitRepair(victim, RepairCause.DIFFERENT_STATE, right.get(0)));
     disturb(wrong.get(0), right.get(0));
     wrong.forEach(this::requireSuspect);
-    requireNoRepair(right);
-  }
-
-  private void awaitComparisonOfAll(Host writer) {
-    long before = table.report(writer).chosenUpTo();
-    ClusterControl control = Script.node(writer).control();
-    cluster.await(
-        "a new comparison of all replicas",
-        () -> {
-          write(writer, 1);
-          return cluster
-              .call("the dispute", () -> control.dispute(table.group()))
-              .filter(each -> each.instance() > before)
-              .filter(each -> each.replicas().size() == table.hosts.size())
-              .isPresent();
-        });
+    requireNoRepair(List.of(named));
   }
 
   /** Two states go wrong, and one of their hosts is down until the other one is repaired. */
@@ -295,8 +281,13 @@ final class RebuildsRun {
     table.checkpoint(absent);
     script.crash(absent);
     table.noteCrash(absent);
-    // No further write is needed, and neither state has a majority. Rules H8, H23.
-    awaitState(List.of(right, present), State.DISPUTED);
+    // No further write is needed. Rules H8, H23.
+    awaitState(List.of(right), State.DISPUTED);
+    ClusterControl control = Script.node(right).control();
+    Dispute found = cluster.call("the dispute", () -> control.dispute(table.group())).orElseThrow();
+    if (found.replicas().size() == 2) { // A regular round may have had the third digest too.
+      awaitState(List.of(present), State.DISPUTED);
+    }
     decide(right);
     awaitRepair(present, RepairCause.DIFFERENT_STATE, right);
     absent.start();

@@ -1,64 +1,30 @@
 package io.github.skywalker.paxos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.GroupReport.State;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.protocol.life.Remedy;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An operator names a state from which no log leads to the present. Rule H13. */
+/** An operator names a state from which no log leads to the present. Rule H9. */
 @VirtualTime
 @Tag("extended")
-final class LaggingKeeperTest {
+final class LaggingStateTest {
 
-  /** Only the return of the silent member shows that its log begins too late as well. */
-  @Test
-  void theDisputeBeginsAgainIfTheNamedStateCannotCatchUp(@TempDir Path directory)
-      throws IOException {
-    try (FaultyCounters lab = new FaultyCounters(directory)) {
-      lab.write("x", 1);
-      lab.awaitCounts(1, 1, 1);
-      lab.cluster.stop(0);
-      lab.write("x", 100);
-      VirtualBed.pass(Duration.ofSeconds(5));
-      lab.beginDispute(2, FaultyCounters.DIGEST_INSTANCES);
-      lab.cluster.stop(2);
-      lab.start(0);
-      lab.await(0, State.DISPUTED);
-      assertEquals(Status.OK, lab.resolve(1, 0).status());
-      lab.await(1, State.REBUILDING);
-
-      lab.start(2);
-
-      Wait.seconds(30)
-          .until(
-              lab.cluster.node(1)::health,
-              health -> health.toString().contains(Remedy.NAME_STATE.advice));
-      ControlResult again = lab.resolve(1, 0);
-      assertEquals(Status.CONFLICT, again.status());
-      assertTrue(again.detail().contains("no member has the log"), again.detail());
-      assertEquals(Status.OK, lab.resolve(1, 1).status());
-      lab.awaitCounts(111, 111, 111);
-    }
-  }
-
-  /** No survey can prove that the log is gone, so the dispute does not begin again. Rule I9. */
+  /** No survey can prove that the log is gone, so the call waits for the replica to catch up. */
   @ParameterizedTest
   @ValueSource(strings = {"down", "new disk", "witnesses"})
-  void theHealthNamesAStepIfOnlyALostMemberOrAWitnessCouldHaveTheLog(
+  void theCallIsRefusedIfOnlyALostMemberOrAWitnessCouldHaveTheLog(
       String others, @TempDir Path directory) throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory)) {
       lab.write("x", 1);
@@ -78,14 +44,12 @@ final class LaggingKeeperTest {
       }
       lab.start(0);
       lab.await(0, State.DISPUTED);
-      assertEquals(Status.OK, lab.resolve(1, 0).status());
-      lab.await(1, State.REBUILDING);
+      ControlResult refusal = lab.resolve(1, 0);
+      assertEquals(Status.UNAVAILABLE, refusal.status());
+      assertTrue(refusal.detail().contains("no member has the log"), refusal.detail());
       if (others.equals("new disk")) {
         lab.start(2);
       }
-      VirtualBed.pass(Duration.ofSeconds(20));
-      assertNotEquals(
-          Status.OK, lab.cluster.node(1).group("g").propose(new byte[1]).join().status());
 
       Wait.seconds(30)
           .until(
