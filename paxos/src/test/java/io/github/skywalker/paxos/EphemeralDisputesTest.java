@@ -409,6 +409,30 @@ final class EphemeralDisputesTest {
     assertEquals(21, lab.read(1));
   }
 
+  @Test
+  void overruledMembersPassTheirStatesOnWhileTheNamedOneIsLost() throws IOException {
+    lab.write("x", 100);
+    beginDispute(0);
+    startAndReport(3);
+    lab.cluster.worlds.get(0).loses = Envelope::hasPiece;
+    assertEquals(Status.OK, lab.resolve(0, 0).status());
+    lab.await(1, State.REBUILDING);
+    int killed = kill(0);
+
+    lab.cluster.stop(1);
+
+    Wait.seconds(30).until(() -> lab.report(2).membership().contains(lab.cluster.id(3)));
+    assertTrue(lab.report(2).membership().contains(killed));
+    Wait.seconds(30).until(() -> lab.resolve(2, 3).status(), Status.OK::equals);
+    lab.await(2, State.SERVING);
+    assertEquals(110, lab.read(2));
+  }
+
+  private void startAndReport(int place) throws IOException {
+    start(place);
+    lab.awaitReportOf(place);
+  }
+
   /** Gives place 3 a state without a digest, so a decision for it overrules all members. */
   private HookedWorld followInDispute() throws IOException {
     lab.close();

@@ -68,10 +68,14 @@ final class Spread {
             && !FailedMembers.isGivenUp(group));
   }
 
-  /** Whether a member closes during a dispute, in which a silent one keeps its place. Rule I4. */
+  /**
+   * Whether a member closes during a dispute or a decision, in which a silent one stays. Rule I4.
+   */
   boolean leavesInDispute(Spot member) {
     return member.site.drainsItself()
-        && copies.stream().anyMatch(copy -> copy.condition().isInDispute());
+        && copies.stream()
+            .map(Copy::condition)
+            .anyMatch(each -> each.isInDispute() || each == StateCondition.OVERRULED);
   }
 
   /** Returns the group with other members. */
