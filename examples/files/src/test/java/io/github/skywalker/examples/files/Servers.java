@@ -90,6 +90,21 @@ final class Servers implements AutoCloseable {
     return hasEnded.get();
   }
 
+  /** Returns the options with which the tool reaches the servers. */
+  List<String> adminOptions() {
+    return List.of(
+        "--admin=127.0.0.1:" + (basePort + 100),
+        "--admin-token-file=" + directory.resolve("token"));
+  }
+
+  /** Returns whether the history of a tenant has a command. */
+  boolean hasHistory(String tenant, String command) throws IOException, InterruptedException {
+    String path = "/data/history?name=files&key=" + tenant + "&command=" + command;
+    return send(request(0, path).POST(HttpRequest.BodyPublishers.noBody()).build())
+        .body()
+        .contains(command);
+  }
+
   /** Different digests are such an error. */
   void assertNoErrorIsLogged() throws IOException {
     for (int node = 0; node < 3; node++) {

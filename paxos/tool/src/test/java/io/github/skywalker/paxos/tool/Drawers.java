@@ -23,7 +23,7 @@ import java.util.function.Function;
 
 /**
  * A service with a key, a unique index, timers, events and messages. Its version 1 converts the
- * values and renames the table.
+ * values, renames the table, and adds a second unique index.
  */
 final class Drawers<V> extends TableMachine {
   record Place(String tenant, String name) {}
@@ -89,12 +89,23 @@ final class Drawers<V> extends TableMachine {
   }
 
   static Drawers<Item> second() {
-    return new Drawers<>(
-        TableHistory.ofTable("items", Place.class, String.class)
-            .rows(1, Item.class, Item::new, Item::text)
-            .renamed(1, "goods"),
-        Item::new,
-        Item::text);
+    Drawers<Item> machine =
+        new Drawers<>(
+            TableHistory.ofTable("items", Place.class, String.class)
+                .rows(1, Item.class, Item::new, Item::text)
+                .renamed(1, "goods"),
+            Item::new,
+            Item::text);
+    var _ =
+        machine
+            .items
+            .index(
+                "by-length",
+                (Item item) ->
+                    item.text().startsWith("#") ? Integer.valueOf(item.text().length()) : null)
+            .unique()
+            .addedIn(1);
+    return machine;
   }
 
   private Drawers(

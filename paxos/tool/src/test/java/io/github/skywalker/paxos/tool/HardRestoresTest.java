@@ -160,7 +160,7 @@ class HardRestoresTest {
         assertEquals(states.get(time), cluster.dump("ann"), "round " + round);
       }
     }
-    assertHas(cluster.run("status"), "ready");
+    var _ = cluster.run("check-stop " + cluster.nodes.address(2)); // Compares the digests.
   }
 
   @Test
@@ -243,6 +243,7 @@ class HardRestoresTest {
 
   @Test
   void theHistoryIsJoinedFromTheNodesThatHaveItsParts() throws IOException {
+    cluster.type = _ -> group -> group.machine(Drawers::first).keptInstances(0).keptCheckpoints(1);
     cluster.found();
     cluster.call(new Put("ann", "a", "1"));
     Instant first = now();
@@ -287,10 +288,13 @@ class HardRestoresTest {
   void theRowsOfAnEarlierVersionAreConverted() throws IOException {
     cluster.found();
     cluster.call(new Fill("ann", "a", 600));
+    cluster.call(new Put("bob", "a", "#1"));
+    cluster.call(new Put("bob", "b", "#2"));
     List<String> earlier = cluster.dump("ann");
     cluster.run("backup --to " + directory.resolve("backup"));
     Instant time = now();
     cluster.call(new Clear("ann", "a1"));
+    cluster.call(new Clear("bob", "b"));
     cluster.call(new Put("ann", "a2", "old types"));
     cluster.type = _ -> group -> group.machine(Drawers::second);
     for (int place = 0; place < 3; place++) {
@@ -298,6 +302,9 @@ class HardRestoresTest {
     }
     Await.seconds(120).until(() -> cluster.office().of("ann").version().join() == 1);
     cluster.call(new Put("ann", "a3", "new types"));
+    assertHas(
+        cluster.refusal(1, "restore-key office bob -y --before " + time),
+        "unique index \"items/by-length\"");
     List<String> later = cluster.dump("ann");
 
     String out = cluster.run("restore-key office ann -y --before " + time);
