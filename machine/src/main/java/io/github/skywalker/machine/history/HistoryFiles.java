@@ -1,8 +1,9 @@
 package io.github.skywalker.machine.history;
 
 import io.github.skywalker.api.HistoryPage;
-import io.github.skywalker.machine.history.HistoryDirectory.Segment;
 import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.storage.disk.HistoryDirectory;
+import io.github.skywalker.storage.disk.HistoryDirectory.Segment;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;

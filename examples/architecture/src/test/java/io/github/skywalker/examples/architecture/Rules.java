@@ -295,7 +295,7 @@ final class Rules {
         .and()
         .doNotHaveFullyQualifiedName(ROOT + "api.RequestId")
         .and()
-        .haveNameNotMatching(ROOT + "paxos.tool.(Authority|CertificateDirectory)")
+        .haveNameNotMatching(ROOT + "paxos.tool.(Authority|CertificateDirectory|PastTime)")
         .and()
         .doNotHaveFullyQualifiedName(ROOT + "util.SuspensionClocks")
         .should()

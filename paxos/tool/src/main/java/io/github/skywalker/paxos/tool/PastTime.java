@@ -14,13 +14,18 @@ final class PastTime implements CommandLine.ITypeConverter<Instant> {
 
   private static final Pattern DISTANCE = Pattern.compile("([0-9]{1,6})([smhd])");
 
+  /** Returns a time by the clock of this computer. */
+  static Instant ago(Duration distance) {
+    return Instant.now().minus(distance);
+  }
+
   @Override
   public Instant convert(String word) {
     Matcher distance = DISTANCE.matcher(word);
     try {
       Instant time =
           distance.matches()
-              ? Instant.now().minus(Duration.parse((word.endsWith("d") ? "P" : "PT") + word))
+              ? ago(Duration.parse((word.endsWith("d") ? "P" : "PT") + word))
               : Instant.parse(word);
       // The time of a group has milliseconds, and a later time must not select an earlier command.
       return Instant.ofEpochMilli(

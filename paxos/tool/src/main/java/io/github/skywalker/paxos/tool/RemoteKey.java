@@ -2,7 +2,6 @@ package io.github.skywalker.paxos.tool;
 
 import io.github.skywalker.api.HistoryPage.Position;
 import io.github.skywalker.api.records.Query;
-import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.machine.tables.undo.HistoryWalk;
 import io.github.skywalker.machine.tables.undo.Note;
 import io.github.skywalker.machine.tables.undo.Restore;
@@ -75,20 +74,12 @@ final class RemoteKey {
 
   Restore.State propose(Restore.Step step) throws IOException {
     byte[] output = repeat(() -> send(0, step));
-    return unlessRefused(() -> Restore.SERVICE.resultOf(step, output));
+    return Restore.resultOf(() -> Restore.SERVICE.resultOf(step, output));
   }
 
   <R, Q extends Query<R> & Restore.Request> R query(Q query) throws IOException {
     byte[] output = repeat(() -> send(0, query));
-    return unlessRefused(() -> Restore.SERVICE.resultOf(query, output));
-  }
-
-  private static <T> T unlessRefused(Attempt<T> decoding) throws IOException {
-    try {
-      return decoding.run();
-    } catch (RefusedException refusal) {
-      throw new IOException(DataCommand.printable(String.valueOf(refusal.getMessage())), refusal);
-    }
+    return Restore.resultOf(() -> Restore.SERVICE.resultOf(query, output));
   }
 
   private <T> T repeat(Attempt<T> attempt) throws IOException {

@@ -104,7 +104,7 @@ final class RestoreKeyCommand extends DataCommand {
         (isCopy ? "the key " + key + " " : "")
             + (before != null ? "before " : "in the backup of ")
             + CommandText.time(time.toEpochMilli());
-    Instant since = isCopy ? Instant.now().minus(RECENT) : time;
+    Instant since = isCopy ? PastTime.ago(RECENT) : time;
     KeyRestore restore = new KeyRestore(target, since.toEpochMilli(), before != null && !isCopy);
     if (backup != null) {
       readBackup(backup, source, restore.plan);

@@ -285,6 +285,57 @@ class HardRestoresTest {
   }
 
   @Test
+  void theHistoryReachesAcrossTwoSplits() throws IOException {
+    useRocksDb(3);
+    cluster.found();
+    List<String> tenants = List.of("ann", "bob", "eve", "kim");
+    tenants.forEach(tenant -> cluster.call(new Fill(tenant, "a", 100)));
+    List<List<String>> earlier = tenants.stream().map(cluster::dump).toList();
+    cluster.run("backup --to " + directory.resolve("backup"));
+    Instant time = now();
+    for (String name : List.of("a1", "a2")) {
+      tenants.forEach(tenant -> cluster.call(new Clear(tenant, name)));
+      var _ = cluster.nodes.catalog(0).splitShards("office").join();
+    }
+
+    for (String tenant : tenants) {
+      assertEquals(3, Json.objects(cluster.json("history office " + tenant), "rows").size());
+      cluster.restore(tenant, time);
+    }
+
+    assertEquals(earlier, tenants.stream().map(cluster::dump).toList());
+    assertHas(
+        cluster.run("restore-key office bob --backup " + directory.resolve("backup")), "already");
+  }
+
+  @Test
+  void aRestoreContinuesInTheShardThatGetsItsKey() throws IOException {
+    cluster.found();
+    cluster.call(new Fill("ann", "a", 15_000));
+    List<String> earlier = cluster.dump("ann");
+    Instant time = now();
+    cluster.call(new Drawers.Erase("ann"));
+    RemoteKey key = keyOf("ann");
+    Restore.Commit commit = stage(key, time);
+
+    var split = cluster.nodes.catalog(0).splitShards("office");
+    for (int step = 16; !split.isDone(); step++) { // Keeps the lock.
+      var _ = key.propose(new Restore.Stage(key.bytes, 7, step, List.of()));
+    }
+    assertEquals(2 * SHARDS, split.join());
+    assertTrue(key.propose(commit).last().isPresent());
+    assertEquals(4 * SHARDS, cluster.nodes.catalog(0).splitShards("office").join());
+
+    Await.seconds(120).until(() -> cluster.dump("ann").equals(earlier));
+    for (int i = 0; i < 40; i++) { // No other shard keeps the lock.
+      var shard = cluster.office().of("tenant" + i);
+      Await.seconds(60)
+          .ignoreExceptions()
+          .until(() -> shard.call(new Drawers.Purge("none")).join() == null);
+    }
+  }
+
+  @Test
   void theRowsOfAnEarlierVersionAreConverted() throws IOException {
     cluster.found();
     cluster.call(new Fill("ann", "a", 600));

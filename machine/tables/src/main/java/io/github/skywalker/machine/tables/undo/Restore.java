@@ -8,6 +8,8 @@ import io.github.skywalker.api.records.Query;
 import io.github.skywalker.api.records.RecordCodec;
 import io.github.skywalker.api.records.Result;
 import io.github.skywalker.api.records.Service;
+import io.github.skywalker.api.typed.RefusedException;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -60,6 +62,15 @@ public final class Restore {
     } catch (Exception unchecked) {
       Throwables.throwIfUnchecked(unchecked);
       throw new AssertionError("A supplier has no checked exceptions", unchecked);
+    }
+  }
+
+  /** Decodes an output, and turns a refusal into an exception with its text. */
+  public static <R> R resultOf(Supplier<R> decoding) throws IOException {
+    try {
+      return decoding.get();
+    } catch (RefusedException refusal) {
+      throw new IOException(refusal.getMessage(), refusal);
     }
   }
 

@@ -1,9 +1,12 @@
 package io.github.skywalker.paxos.admin.data;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.records.Schema;
 import io.github.skywalker.machine.tables.undo.HistoryWalk;
+import io.github.skywalker.paxos.operations.LayoutRows;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -37,8 +40,20 @@ public record KeyPlace(
     return new KeyPlace(
         group.name(),
         States.through(door).typesOf(new Target(group.name(), List.of(group))),
-        List.of(new HistoryWalk.Holder(group.id(), 0)),
+        holdersOf(door, group),
         Stream.concat(group.nodes().stream(), others).distinct().toList());
+  }
+
+  private static List<HistoryWalk.Holder> holdersOf(Node door, Target.Group group) {
+    List<HistoryWalk.Holder> holders = new ArrayList<>();
+    long after = 0;
+    for (Catalog.Ancestor ancestor :
+        LayoutRows.catalogOf(door).map(it -> it.ancestorsOf(group.id())).orElse(List.of())) {
+      holders.add(new HistoryWalk.Holder(ancestor.id(), after));
+      after = ancestor.sealedAt();
+    }
+    holders.add(new HistoryWalk.Holder(group.id(), after));
+    return holders.reversed();
   }
 
   /** Returns the types of the service. */

@@ -1,6 +1,5 @@
-package io.github.skywalker.machine.history;
+package io.github.skywalker.storage.disk;
 
-import io.github.skywalker.storage.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: any. Guarded by this object.
  */
-final class HistoryDirectory {
+public final class HistoryDirectory {
   private static final int MAX_FILE_BYTES = 4 << 20;
 
   /** A file takes at most one of so many parts of the bytes, and of the time of retention. */
@@ -31,15 +30,15 @@ final class HistoryDirectory {
   private static final Pattern NAME = Pattern.compile("([0-9]{1,18})-until-([0-9]{1,18})");
 
   /** One file. */
-  static final class Segment {
-    final long number;
-    final long expiresAt;
+  public static final class Segment {
+    public final long number;
+    private final long expiresAt;
     private final Path path;
     private long bytes;
     private boolean isSynced = true;
 
     /** The hashes of its groups; null until it is read after its last change. */
-    volatile @Nullable BitSet groups;
+    public volatile @Nullable BitSet groups;
 
     private Segment(Path directory, long number, long expiresAt) {
       this.number = number;
@@ -62,7 +61,12 @@ final class HistoryDirectory {
   private boolean isListed;
   private boolean isClosed;
 
-  HistoryDirectory(Disk disk, Path directory, long maxBytes, long reserveBytes) {
+  /**
+   * Creates access to a directory, which need not exist.
+   *
+   * @param reserveBytes the free space that the files leave on the disk
+   */
+  public HistoryDirectory(Disk disk, Path directory, long maxBytes, long reserveBytes) {
     this.disk = disk;
     this.directory = directory;
     this.maxBytes = maxBytes;
@@ -92,7 +96,7 @@ final class HistoryDirectory {
   /**
    * Writes whole records. Deletes the oldest files for them, or drops them if that is too little.
    */
-  synchronized void write(long keptMillis, ByteBuffer records, long now) throws IOException {
+  public synchronized void write(long keptMillis, ByteBuffer records, long now) throws IOException {
     list();
     if (isClosed) {
       return;
@@ -123,7 +127,7 @@ final class HistoryDirectory {
   }
 
   /** Deletes the oldest file, and returns whether there was one. */
-  synchronized boolean deleteOldest() throws IOException {
+  public synchronized boolean deleteOldest() throws IOException {
     list();
     if (segments.isEmpty()) {
       return false;
@@ -136,7 +140,7 @@ final class HistoryDirectory {
    * Deletes the files that have expired or exceed the bound. Returns the time at which the next one
    * expires; {@link Long#MAX_VALUE} if none is left.
    */
-  synchronized long trim(long now) throws IOException {
+  public synchronized long trim(long now) throws IOException {
     list();
     long next = Long.MAX_VALUE;
     for (Segment segment : List.copyOf(segments.values())) {
@@ -159,7 +163,7 @@ final class HistoryDirectory {
   }
 
   /** Makes all records durable. Writers do not wait for that. */
-  void sync() throws IOException {
+  public void sync() throws IOException {
     List<Segment> written = new ArrayList<>();
     synchronized (this) {
       segments.values().stream().filter(each -> !each.isSynced).forEach(written::add);
@@ -181,18 +185,19 @@ final class HistoryDirectory {
   }
 
   /** Returns the newest file with at most a number; null if there is none. */
-  synchronized @Nullable Segment atMost(long number) throws IOException {
+  public synchronized @Nullable Segment atMost(long number) throws IOException {
     list();
     Map.Entry<Long, Segment> found = segments.floorEntry(number);
     return found == null ? null : found.getValue();
   }
 
-  synchronized boolean isGrowing(Segment segment) {
+  /** Returns whether a file may get further records. */
+  public synchronized boolean isGrowing(Segment segment) {
     return growing.containsValue(segment);
   }
 
   /** Returns the content of a file; nothing if it is deleted. */
-  ByteBuffer read(Segment segment) throws IOException {
+  public ByteBuffer read(Segment segment) throws IOException {
     try (Disk.DiskFile file = open(segment)) {
       if (file == null) {
         return ByteBuffer.allocate(0);
@@ -204,7 +209,7 @@ final class HistoryDirectory {
   }
 
   /** Ends all access to the files, and keeps them. */
-  synchronized void close() {
+  public synchronized void close() {
     isClosed = true;
     segments.clear();
   }
