@@ -14,6 +14,7 @@ import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Mirror;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.records.Command;
+import io.github.skywalker.api.records.ServiceShards;
 import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
 import io.github.skywalker.machine.rocksdb.RocksGroupType;
@@ -198,6 +199,35 @@ class HardRestoresTest {
     assertTrue(
         Set.of(List.of(3001L, 3001L), List.of(6001L, 6001L)).containsAll(seen), seen::toString);
     assertEquals(earlier, cluster.dump("big"));
+  }
+
+  @Test
+  void aKeyThatKeepsWritingAndSendingIsRestoredWhileItsMasterStops() throws IOException {
+    cluster.found();
+    cluster.call(new Fill("ann", "a", 5000));
+    Instant time = now();
+    cluster.call(new Clear("ann", "a"));
+    int master = cluster.nodes.placeOf(group(cluster.nodes.catalog(0).layout()).master());
+    ServiceShards office =
+        Drawers.SERVICE.on(cluster.nodes.node((master + 1) % 3).shards("office"));
+
+    CompletableFuture<String> restored =
+        CompletableFuture.supplyAsync(() -> cluster.restore("ann", time));
+    boolean hasStopped = false;
+    for (int i = 0; !restored.isDone(); i++) {
+      var _ = office.call(new Put("ann", "n" + i, "text" + i));
+      Throwable failure =
+          office.call(new Drawers.Give("ann", "n" + i, "bob")).handle((_, it) -> it).join();
+      if (!hasStopped && String.valueOf(failure).contains(RefusedException.BEING_RESTORED)) {
+        cluster.stop(master);
+        hasStopped = true;
+      }
+    }
+
+    assertFalse(restored.join().isEmpty());
+    assertTrue(hasStopped);
+    assertEquals(
+        5000, cluster.dump("ann").stream().filter(line -> line.matches("a\\d+=.*")).count());
   }
 
   @Test

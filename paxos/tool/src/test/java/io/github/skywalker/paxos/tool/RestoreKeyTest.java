@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.tool;
 import static io.github.skywalker.paxos.tool.DrawersCluster.neighbourOf;
 import static io.github.skywalker.paxos.tool.DrawersCluster.now;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -18,11 +19,15 @@ import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.client.Client;
+import io.github.skywalker.machine.tables.undo.HistoryWalk;
+import io.github.skywalker.machine.tables.undo.Note;
 import io.github.skywalker.machine.tables.undo.Restore;
 import io.github.skywalker.paxos.admin.data.Json;
 import io.github.skywalker.paxos.tool.Drawers.Clear;
 import io.github.skywalker.paxos.tool.Drawers.Put;
 import io.github.skywalker.util.Await;
+import io.github.skywalker.util.LogLines;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -177,6 +182,31 @@ class RestoreKeyTest {
     assertHas(cluster.refusal(1, "restore-key office eve -y --before 1s --no-token"), "token");
     assertHas(cluster.refusal(1, "history office eve --no-token"), "token");
     assertEquals(List.of("a=1", "a"), cluster.dump("eve"));
+  }
+
+  @Test
+  void theAuditHasTheKeyAndTheStepsButNoRows() {
+    cluster.call(new Put("joe", "a", "1"));
+    Instant time = now();
+    cluster.call(new Put("joe", "a", "2"));
+    try (LogLines audit = new LogLines("io.github.skywalker.audit")) {
+      cluster.run("history office joe");
+      cluster.restore("joe", time);
+
+      assertEquals(1, audit.count("/data/history?name=office&key=joe"));
+      assertEquals(1, audit.count("/data/restore-step?name=office&key=joe&step=Commit"));
+      assertEquals(0, audit.count("request="));
+    }
+  }
+
+  @Test
+  void aTimeBetweenOverlappingDeletionsIsRefused() {
+    Note.Former row = new Note.Former(new byte[1], new byte[1], 10, 20);
+    HistoryWalk.Executed sweep = new HistoryWalk.Executed(5, 30, List.of(row));
+
+    assertDoesNotThrow(() -> new RestorePlan().undo(sweep, 10));
+    assertThrows(IOException.class, () -> new RestorePlan().undo(sweep, 11));
+    assertDoesNotThrow(() -> new RestorePlan().undo(sweep, 21));
   }
 
   @Test
