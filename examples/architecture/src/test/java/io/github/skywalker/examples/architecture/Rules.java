@@ -282,7 +282,7 @@ final class Rules {
   /**
    * Clocks that are set or jump must not affect the protocol. One class notices suspensions and
    * reads the time of day for groups. The other one is used by clients. Outside nodes, the tool
-   * also dates certificates.
+   * also dates certificates, and reads times such as "15m".
    */
   ArchRule timeOfDay() {
     DescribedPredicate<JavaClass> uptime =
