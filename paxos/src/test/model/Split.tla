@@ -97,5 +97,5 @@ OnceInOrder == LET all == log \o childLog IN \A i \in 1..Len(all) : all[i] = i
 NothingOwed == phase = "sealed" => owed = 0
 FreshReads == ~isStale
 \* Denies the state that the run is about.
-NeverDone == ~(catalog = "retired" /\ log # <<>> /\ Len(log \o childLog) = MaxSeq /\ childLog # <<>>)
+ReachDone == ~(catalog = "retired" /\ log # <<>> /\ Len(log \o childLog) = MaxSeq /\ childLog # <<>>)
 =============================================================================

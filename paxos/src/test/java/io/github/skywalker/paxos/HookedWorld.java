@@ -160,6 +160,11 @@ public final class HookedWorld implements World {
     return voted.getOrDefault(group, 0L);
   }
 
+  /** Makes the disk report so many free bytes, less those that the node writes from now on. */
+  public void leaveRoom(long bytes) {
+    diskBytes = usedPages.bytes() + bytes;
+  }
+
   /** Returns whether a vote of a group was sent. */
   boolean hasVoted(int group) {
     return voted.containsKey(group);

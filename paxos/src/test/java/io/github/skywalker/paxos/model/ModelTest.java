@@ -169,7 +169,7 @@ class ModelTest {
       boolean reaches = run.violated().startsWith("Reach");
       String kind =
           run.name()
-              .replaceFirst("^(?:lease|failover|read|fifo|differ|decision)_", "")
+              .replaceFirst("^(?:lease|failover|read|fifo|differ|decision|split)_", "")
               .split("_", 2)[0];
       boolean fits =
           switch (kind) {

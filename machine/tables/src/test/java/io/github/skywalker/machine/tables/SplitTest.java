@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.Feed;
 import io.github.skywalker.api.FeedEvent;
 import io.github.skywalker.api.FeedListener;
@@ -21,14 +23,19 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Shards;
+import io.github.skywalker.api.Splitting;
+import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.api.StreamCheckpoint;
 import io.github.skywalker.client.VirtualClient;
 import io.github.skywalker.machine.tables.Diaries.Fill;
 import io.github.skywalker.machine.tables.Diaries.Total;
 import io.github.skywalker.machine.tables.Diaries.Write;
+import io.github.skywalker.paxos.HookedWorld;
 import io.github.skywalker.paxos.Wait;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -417,5 +424,79 @@ final class SplitTest {
     assertRefused(1, Status.CONFLICT, "2 cannot become 1");
     assertRefused(2048, Status.CONFLICT, "2 cannot become 2048");
     assertTrue(catalog().beginSplit(NAME, 2).join().isDone());
+  }
+
+  @Tag("extended")
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSplitIsRefusedUntilEachDiskHasRoom(boolean isOnDisk) throws IOException {
+    shops = new Shops(directory, isOnDisk);
+    HookedWorld world = new HookedWorld();
+    shops.cluster.worlds.put(2, world);
+    start(isOnDisk, 2, Diaries::new);
+    for (int tenant = 0; tenant < 16; tenant++) {
+      Diaries.SERVICE.on(shards).call(new Fill("t" + tenant, 0, 16, 1 << 16)).join();
+    }
+    catalog().shardsOf(NAME).forEach(shard -> checkpoint(2, shard));
+    world.leaveRoom(24 << 20);
+    assertRefused(0, Status.UNAVAILABLE, shops.cluster.address(2) + ", the disk has room for 2");
+
+    world.leaveRoom(200 << 20);
+    assertEquals(4, catalog().splitShards(NAME).join());
+  }
+
+  private void checkpoint(int place, int group) {
+    VirtualBed.pass(MOMENT);
+    shops.cluster.node(place).control().local().checkpoint(group).join();
+  }
+
+  /** Claims a quarter of the heap. */
+  private static final class Large implements StateMachine, StreamCheckpoint, Splitting {
+    @Override
+    public byte[] execute(Execution command) {
+      return new byte[0];
+    }
+
+    @Override
+    public Optional<Checkpoint> checkpoint() {
+      return Optional.of(this);
+    }
+
+    @Override
+    public StreamWriter captureStream() {
+      return _ -> {};
+    }
+
+    @Override
+    public void restoreStream(DataInputStream in) {}
+
+    @Override
+    public Optional<Splitting> splitting() {
+      return Optional.of(this);
+    }
+
+    @Override
+    public Optional<String> obstacle(int version) {
+      return Optional.empty();
+    }
+
+    @Override
+    public long heapBytes() {
+      return Runtime.getRuntime().maxMemory() / 4;
+    }
+
+    @Override
+    public void onSplit(Shard shard, int firstCount) {}
+  }
+
+  @Tag("extended")
+  @Test
+  void aSplitIsRefusedIfAHeapLacksRoom() throws IOException {
+    shops = new Shops(directory, false);
+    shops.cluster.managedOptions =
+        managed -> managed.groupType(NAME, group -> group.machine(Large::new));
+    shops.cluster.startFirst(3).node(1).shards(NAME).create(NAME, 2, 3).join();
+    connect();
+    assertRefused(0, Status.UNAVAILABLE, "the heap has room for");
   }
 }

@@ -15,7 +15,12 @@ import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StreamCheckpoint;
+import io.github.skywalker.api.records.Command;
+import io.github.skywalker.api.records.Service;
+import io.github.skywalker.api.records.ServiceShards;
 import io.github.skywalker.coordination.Coordination;
+import io.github.skywalker.machine.tables.Table;
+import io.github.skywalker.machine.tables.TableMachine;
 import io.github.skywalker.paxos.ManagedCluster;
 import io.github.skywalker.paxos.admin.AdminOptions;
 import io.github.skywalker.paxos.admin.AdminServer;
@@ -93,6 +98,26 @@ class ShardCommandsTest {
     public void restoreStream(DataInputStream in) {}
   }
 
+  private record Note(String tenant) implements Command<Integer> {}
+
+  /** Counts the notes of each tenant. */
+  private static final class Notes extends TableMachine {
+    static final Service SERVICE = Service.of(Note.class).withKey("tenant");
+
+    private final Table<String, Integer> counts = table("counts", String.class, Integer.class);
+
+    Notes() {
+      super(SERVICE);
+      onCommand(
+          Note.class,
+          note -> {
+            int count = counts.get(note.tenant).orElse(0) + 1;
+            counts.put(note.tenant, count);
+            return count;
+          });
+    }
+  }
+
   @BeforeEach
   void start() throws IOException {
     cluster = new ManagedCluster(directory, 3);
@@ -100,6 +125,7 @@ class ShardCommandsTest {
         managed ->
             managed
                 .groupType("emitter", group -> group.machine(new Emitter()))
+                .groupType("notes", group -> group.machine(Notes::new))
                 .groupType(Coordination.TYPE, Coordination.groupType(Duration.ZERO));
     cluster.startFirst(3);
     Files.writeString(directory.resolve("token"), TOKEN);
@@ -171,8 +197,9 @@ class ShardCommandsTest {
     String one = cluster.address(0);
     String two = cluster.address(1);
     expect(0, "create-shards accounts emitter 4 2", "has 4 shards");
-    expect(1, "create-shards accounts emitter 5 2", "cannot be changed");
+    expect(1, "create-shards accounts emitter 5 2", "has 4 shards with the name");
     expect(2, "create-shards accounts emitter 1025 2", "from 1 to 1024");
+    expect(1, "split-shards accounts", "a split needs a machine with tables");
     expect(1, "create-group accounts emitter 3", "belongs to shards");
     expect(1, "adopt-group 1 accounts emitter", "belongs to shards");
     Path state = Files.createDirectory(directory.resolve("state"));
@@ -230,6 +257,26 @@ class ShardCommandsTest {
             .filter(name -> !tried.contains(name))
             .toList();
     assertEquals(List.of(), untried);
+  }
+
+  @Test
+  void aSplitShowsItsProgressAndCanBeRepeated() {
+    expect(0, "create-shards notes notes 1 2", "has 1 shard");
+    ServiceShards notes = Notes.SERVICE.on(cluster.node(0).shards("notes"));
+    assertEquals(1, notes.call(new Note("acme")).join());
+
+    expect(0, "split-shards notes", "\"notes\" has 2 of 2 shards.");
+    assertTrue(printed.toString().startsWith("\"notes\" has 1 of 2 shards."), printed::toString);
+    expect(0, "split-shards notes 8", "has 8 of 8 shards.");
+    expect(0, "split-shards notes 8", "has 8 of 8 shards.");
+    expect(1, "split-shards notes 12", "8 cannot become 12");
+    expect(1, "split-shards unknown", "no shards with the name");
+
+    assertEquals(2, notes.call(new Note("acme")).join());
+    expect(0, "checkpoint notes", "notes/shard-7-of-8");
+    expect(0, "delete-shards notes --yes", "");
+    cluster.awaitLayout(
+        0, layout -> layout.groups().stream().noneMatch(each -> each.name().startsWith("notes")));
   }
 
   @Test
