@@ -3,6 +3,9 @@ package io.github.skywalker.paxos.tool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Member;
@@ -10,6 +13,7 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.Shard;
+import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.records.ServiceShards;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
 import io.github.skywalker.machine.rocksdb.RocksGroupType;
@@ -25,6 +29,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -119,6 +124,40 @@ class BackupRowsTest {
   /** Returns the output without the lines on the progress. */
   private static String result(String line) {
     return run(0, line).replaceAll("Counted .*\\R", "");
+  }
+
+  /** Stores tables without a description, as version 0.8.0 does. */
+  private record Undescribed(Shelves shelves) implements StateMachine {
+    @Override
+    public Object execute(Execution execution) throws Exception {
+      return shelves.execute(execution);
+    }
+
+    @Override
+    public Optional<Checkpoint> checkpoint() {
+      return shelves.checkpoint();
+    }
+  }
+
+  @Test
+  void aBackupWithoutADescriptionIsReadWithOneFromAFile() throws Exception {
+    String command = "rows old books --backup " + directory.resolve("monday");
+    try (ManagedCluster cluster = new ManagedCluster(directory, 1)) {
+      cluster.managedOptions =
+          managed ->
+              managed.groupType(
+                  "old", group -> group.machine(() -> new Undescribed(new Shelves())));
+      GroupHandle group = cluster.startFirst(1).node(0).group("old");
+      group.create("old", 1).join();
+      Shelves.SERVICE.on(group).call(new Shelves.Fill("ann", 1)).join();
+      try (AdminServer server =
+          AdminServer.start(cluster.node(0), AdminOptions.onLoopback(0).withToken(TOKEN))) {
+        run(0, "backup --to " + directory.resolve("monday") + accessTo(server));
+      }
+    }
+    assertTrue(run(1, command).contains("--types FILE"));
+    Path types = Files.writeString(directory.resolve("types"), new Shelves().service().describe());
+    assertTrue(run(0, command + " --types " + types).contains("\"title\":\"00000\""));
   }
 
   private String accessTo(AdminServer server) throws IOException {

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Four nodes, of which only one has an admin port. So most data is on other nodes. */
+@Tag("extended")
 @Tag("real-time")
 class DataCommandsTest {
   private static final String TOKEN = "0123456789abcdef";
