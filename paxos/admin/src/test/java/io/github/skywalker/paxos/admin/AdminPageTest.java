@@ -439,7 +439,7 @@ final class AdminPageTest {
     browser.await(textOf("nodes") + ".includes('" + host + "')");
     browser.await(textOf("groups") + ".includes('" + NodeProcess.FATAL + "')");
     assertEquals("1", browser.run("return document.images.length"), "Only the icon");
-    assertEquals("4", browser.run("return document.scripts.length"));
+    assertEquals("5", browser.run("return document.scripts.length"));
     assertEquals(
         "true", browser.run("return !$('placement').checkVisibility()"), "The cluster is static");
     assertEquals("[]", browser.errors());
