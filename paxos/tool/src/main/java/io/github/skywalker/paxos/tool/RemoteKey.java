@@ -17,6 +17,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /**
  * One key of a running service, as {@code restore-key} reaches it through the admin port. A request
@@ -74,12 +75,21 @@ final class RemoteKey {
 
   Restore.State propose(Restore.Step step) throws IOException {
     byte[] output = repeat(() -> send(0, step));
-    return Restore.resultOf(() -> Restore.SERVICE.resultOf(step, output));
+    return decoded(() -> Restore.SERVICE.resultOf(step, output));
   }
 
   <R, Q extends Query<R> & Restore.Request> R query(Q query) throws IOException {
     byte[] output = repeat(() -> send(0, query));
-    return Restore.resultOf(() -> Restore.SERVICE.resultOf(query, output));
+    return decoded(() -> Restore.SERVICE.resultOf(query, output));
+  }
+
+  /** A refusal can quote a row. */
+  private static <R> R decoded(Supplier<R> decoding) throws IOException {
+    try {
+      return Restore.resultOf(decoding);
+    } catch (IOException refusal) {
+      throw new IOException(DataCommand.printable(String.valueOf(refusal.getMessage())), refusal);
+    }
   }
 
   private <T> T repeat(Attempt<T> attempt) throws IOException {

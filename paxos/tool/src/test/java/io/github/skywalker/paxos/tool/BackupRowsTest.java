@@ -87,6 +87,11 @@ class BackupRowsTest {
         if (!isFirstStart) {
           assertTrue(run(1, "rows 7" + access).contains("The group 7 cannot be read"));
           run(0, "backup --to " + backup + access);
+          String earliest = run(0, "history 0 ann" + access).replaceAll("(?s).* is |\\.\n", "");
+          assertTrue(
+              run(0, "restore-key 0 ann -y --before " + earliest + access).contains("2 deleted"));
+          assertTrue(
+              run(0, "restore-key 0 ann -y --backup " + backup + access).contains("2 added"));
         }
       }
     }

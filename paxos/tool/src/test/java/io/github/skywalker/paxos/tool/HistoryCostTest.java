@@ -9,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -27,8 +29,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 class HistoryCostTest {
   private static final int WRITES = Integer.getInteger("writes", 2000);
-  private static final int ROUNDS = 6;
+  private static final int ROUNDS = 11;
+  private static final int WARM_ROUNDS = 4;
   private static final int WINDOW = 256;
+
+  private static final List<String> TYPES = List.of("with", "without");
+
+  private record Result(double perSecond, double processorMicros) {}
 
   @Test
   void writesWithAndWithoutAHistory(@TempDir Path directory) throws Exception {
@@ -40,27 +47,42 @@ class HistoryCostTest {
                   .groupType(
                       "without", group -> group.machine(Shelves::new).historyTime(Duration.ZERO));
       cluster.startFirst(3);
-      List<Double> ratios = new ArrayList<>();
-      for (String type : List.of("with", "without")) {
+      List<Double> rates = new ArrayList<>();
+      List<Double> costs = new ArrayList<>();
+      for (String type : TYPES) {
         cluster.node(0).shards(type).create(type, 4, 3).join();
       }
       for (int round = 0; round < ROUNDS; round++) {
-        double without = rate(Shelves.SERVICE.on(cluster.node(0).shards("without")), round);
-        double with = rate(Shelves.SERVICE.on(cluster.node(0).shards("with")), round);
-        System.out.printf("%,.0f writes/s without a history, %,.0f with it%n", without, with);
-        ratios.add(with / without);
+        Map<String, Result> results = new HashMap<>();
+        for (String type : round % 2 == 0 ? TYPES : TYPES.reversed()) {
+          results.put(type, write(Shelves.SERVICE.on(cluster.node(0).shards(type)), round));
+        }
+        System.out.println(results);
+        rates.add(results.get("with").perSecond / results.get("without").perSecond);
+        costs.add(results.get("with").processorMicros / results.get("without").processorMicros);
       }
       System.out.printf(
-          "median ratio without the first round %.2f; %d bytes of history for each write%n",
-          ratios.stream().skip(1).sorted().toList().get(ROUNDS / 2 - 1),
+          "With a history: %.2f times the rate, %.2f times the processor time, %d bytes a write%n",
+          medianOfLater(rates),
+          medianOfLater(costs),
           bytesIn(cluster.dataDirectory(0).resolve("history")) / ((long) ROUNDS * WRITES));
     }
   }
 
-  private static double rate(ServiceShards shelves, int round) throws InterruptedException {
+  private static double medianOfLater(List<Double> ofRounds) {
+    List<Double> sorted = ofRounds.stream().skip(WARM_ROUNDS).sorted().toList();
+    return sorted.get(sorted.size() / 2);
+  }
+
+  private static long processorNanos() {
+    return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
+  }
+
+  private static Result write(ServiceShards shelves, int round) throws InterruptedException {
     Semaphore room = new Semaphore(WINDOW);
     AtomicInteger failures = new AtomicInteger();
     long start = System.nanoTime();
+    long used = processorNanos();
     for (int i = 0; i < WRITES; i++) {
       room.acquire();
       var _ =
@@ -75,7 +97,8 @@ class HistoryCostTest {
     }
     room.acquire(WINDOW);
     assertEquals(0, failures.get());
-    return WRITES * 1e9 / (System.nanoTime() - start);
+    return new Result(
+        WRITES * 1e9 / (System.nanoTime() - start), (processorNanos() - used) / 1e3 / WRITES);
   }
 
   private static long bytesIn(Path directory) throws IOException {
