@@ -400,6 +400,9 @@ public final class CommandPipeline {
 
   /** Captures the state of all machines and tables. */
   Capture capture(long instance) throws IOException {
+    if (results.history != null && machines.historySourceFor(Long.MAX_VALUE) != null) {
+      results.history.write(); // No start executes the instances before a checkpoint again.
+    }
     try {
       byte[] open = sessions.encode();
       RequestTable table = requests != null ? requests : newRequestTable();

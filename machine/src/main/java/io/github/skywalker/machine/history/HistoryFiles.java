@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * records. Thread: any.
  */
 public final class HistoryFiles {
-  private static final long WRITE_DELAY_NANOS = 20_000_000;
+  private static final long WRITE_DELAY_NANOS = 250_000_000;
   private static final long SYNC_DELAY_NANOS = 1_000_000_000;
 
   /** A machine that finds so many unwritten bytes writes them itself. */
@@ -118,7 +118,8 @@ public final class HistoryFiles {
     }
   }
 
-  private void write() {
+  /** Writes the waiting records, so that they outlast a kill of the process. */
+  public void write() {
     synchronized (directory) { // Keeps the order of the records.
       Map<Long, ByteBuffer> taken;
       synchronized (this) {

@@ -145,7 +145,7 @@ class HistoryFilesTest {
   void instancesThatAStartExecutesAgainAreReadOnce() throws IOException {
     execute(1, 1, 4, "first");
     var _ = begin(DAY, 1, 5, new byte[300_000]); // The process dies in this instance.
-    time.advance(Duration.ofMillis(20));
+    time.advance(Duration.ofMillis(250));
     open();
     execute(1, 4, 5, "again");
 
@@ -200,7 +200,7 @@ class HistoryFilesTest {
       for (int group = 1; group <= 30; group++) {
         begin(DAY + group % 2, group, instance, new byte[1000]).end();
       }
-      time.advance(Duration.ofMillis(20));
+      time.advance(Duration.ofMillis(250));
       assertTrue(stored().stream().mapToLong(file -> file.toFile().length()).sum() <= 1 << 20);
     }
 

@@ -7,6 +7,7 @@ import io.github.skywalker.machine.tables.undo.Note;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,7 +41,7 @@ final class KeyNotes implements HistorySource {
     final List<Note.Message> messages = new ArrayList<>(0);
 
     /** The keys of the rows that a call without a key has changed. */
-    final Set<byte[]> touched = new TreeSet<>(Arrays::compareUnsigned);
+    final Set<byte[]> touched;
 
     int written;
     int deleted;
@@ -49,6 +50,7 @@ final class KeyNotes implements HistorySource {
     Call(byte @Nullable [] key, long millis) {
       this.key = key;
       this.millis = millis;
+      this.touched = key == null ? new TreeSet<>(Arrays::compareUnsigned) : Collections.emptySet();
     }
   }
 
