@@ -3,6 +3,8 @@ package io.github.skywalker.examples.torture.node;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.QueryMachine;
+import io.github.skywalker.api.Shard;
+import io.github.skywalker.api.Splitting;
 import io.github.skywalker.examples.torture.history.OperationKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -76,6 +78,26 @@ final class KeyValueMachine implements QueryMachine {
             state.putAll(file.state());
             digest = file.digest();
           }
+        });
+  }
+
+  /** A new shard keeps its sibling's keys, so a request to the wrong one finds an old value. */
+  @Override
+  public Optional<Splitting> splitting() {
+    return Optional.of(
+        new Splitting() {
+          @Override
+          public Optional<String> obstacle(int version) {
+            return Optional.empty();
+          }
+
+          @Override
+          public long heapBytes() {
+            return state.values().stream().mapToLong(String::length).sum();
+          }
+
+          @Override
+          public void onSplit(Shard shard, int firstCount) {}
         });
   }
 

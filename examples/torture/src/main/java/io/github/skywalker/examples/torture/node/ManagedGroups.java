@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.torture.node;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.ManagedOptions;
@@ -9,8 +10,8 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Shards;
 import io.github.skywalker.client.Client;
-import io.github.skywalker.client.RemoteGroup;
 import io.github.skywalker.paxos.PaxosNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 public final class ManagedGroups implements Groups {
   /** The number of replicas of each group. */
   public static final int REPLICAS = 3;
+
+  static final String SHARDS = "shards";
 
   private static final String TYPE = "keys";
 
@@ -92,6 +95,10 @@ public final class ManagedGroups implements Groups {
     return catalog.createGroup(name(number), TYPE, REPLICAS);
   }
 
+  static CompletableFuture<Void> createShards(Node node) {
+    return node.shards(SHARDS).create(TYPE, 1, REPLICAS);
+  }
+
   @Override
   public Node node() {
     return node;
@@ -109,12 +116,14 @@ public final class ManagedGroups implements Groups {
 
   @Override
   public Route route(NodeRequest ask) {
-    return ask.usesClient()
-        ? routeOfClient(client.group(name(ask.group())))
-        : routeOfNode(idOf(ask));
+    if (ask.group() == NodeRequest.SHARDS) {
+      Shards shards = ask.usesClient() ? client.shards(SHARDS) : node.shards(SHARDS);
+      return routeOf(shards.of(ask.command().key()));
+    }
+    return ask.usesClient() ? routeOf(client.group(name(ask.group()))) : routeOfNode(idOf(ask));
   }
 
-  private static Route routeOfClient(RemoteGroup group) {
+  private static Route routeOf(GroupHandle group) {
     return new Route() {
       @Override
       public void propose(byte[] value, ProposeOptions options, ProposeCallback callback) {

@@ -7,7 +7,8 @@ import java.util.List;
  * A request to the client port of a node, sent as one line of JSON.
  *
  * @param verb the type of the request
- * @param group the group that it concerns; for a managed group, the number in its name
+ * @param group the group that it concerns; for a managed group, the number in its name or {@link
+ *     #SHARDS}; for {@link Verb#SPLIT}, the number of shards
  * @param command for {@link Verb#EXECUTE}: the command; for a read, only the key is used
  * @param version for {@link Verb#CHANGE}: the version of the membership to change
  * @param changes for {@link Verb#CHANGE}: the changes
@@ -43,6 +44,8 @@ public record NodeRequest(
     CREATE,
     /** Deletes a managed group. Succeeds also if it does not exist. */
     DELETE,
+    /** Begins to split the shards, and returns the progress as JSON. */
+    SPLIT,
     /** Drains this node. */
     DRAIN,
     UNDRAIN
@@ -55,6 +58,9 @@ public record NodeRequest(
    * @param in the node to add, as {@code id=host:port}; empty for none
    */
   public record Change(int out, String in) {}
+
+  /** Stands for the shard of the command's key, or for the creation of the first shard. */
+  public static final int SHARDS = -1;
 
   private static final Command NOTHING = new Command(OperationKind.READ, "", "", "", 0);
 

@@ -162,7 +162,11 @@ public final class NodeServer {
           of(node.control().local().retireMaster(groups.idOf(ask)).join().toProposeResult());
       case SEQUENCE -> ok(GSON.toJson(proposeAll(groups.route(ask), ask.sequence())));
       case LAYOUT -> ok(GSON.toJson(catalog().layout()));
-      case CREATE -> ok(ManagedGroups.create(catalog(), ask.group()).join().toString());
+      case CREATE ->
+          ask.group() == NodeRequest.SHARDS
+              ? okAfter(ManagedGroups.createShards(node))
+              : ok(ManagedGroups.create(catalog(), ask.group()).join().toString());
+      case SPLIT -> ok(GSON.toJson(catalog().beginSplit(ManagedGroups.SHARDS, ask.group()).join()));
       case DELETE -> okAfter(catalog().deleteGroup(ManagedGroups.name(ask.group())));
       case DRAIN -> okAfter(catalog().drain(node.self().nodeId()));
       case UNDRAIN -> okAfter(catalog().undrain(node.self().nodeId()));

@@ -60,7 +60,8 @@ public final class ManagedService extends LibraryService {
 
   @Override
   protected NodeRequest request(int group, Command command) {
-    return Operator.withAnyRoute(super.request(group, command), ThreadLocalRandom.current());
+    int target = command.key().hashCode() % 2 == 0 ? NodeRequest.SHARDS : group;
+    return Operator.withAnyRoute(super.request(target, command), ThreadLocalRandom.current());
   }
 
   /** Gives the groups of the history their numbers. The others keep their ids, which are higher. */
@@ -82,6 +83,7 @@ public final class ManagedService extends LibraryService {
   public Background background(Cluster cluster, Results results) {
     Sequences sequences = new Sequences(settings, operator, results);
     TemporaryGroups temporary = new TemporaryGroups(settings, operator, results);
+    Splits splits = new Splits(operator, results);
     return new Background() {
       @Override
       public void prepare() throws IOException, InterruptedException {
@@ -92,6 +94,7 @@ public final class ManagedService extends LibraryService {
       public List<Activity> activities() {
         List<Activity> all = new ArrayList<>(sequences.senders());
         all.add(temporary::replaceOne);
+        all.add(splits::doubleOnce);
         return all;
       }
 
@@ -99,6 +102,7 @@ public final class ManagedService extends LibraryService {
       public void check() throws IOException, InterruptedException {
         sequences.check();
         temporary.check();
+        splits.check();
         results.note(operator.summary());
       }
     };

@@ -125,6 +125,7 @@ public final class Operator {
     for (int number = 0; number < settings.groups(); number++) {
       numbers.put(create(number), number);
     }
+    askAny("create the shards", NodeRequest.of(NodeRequest.Verb.CREATE, NodeRequest.SHARDS));
   }
 
   /** Returns the number of a group of the history, and the id of any other group. */
