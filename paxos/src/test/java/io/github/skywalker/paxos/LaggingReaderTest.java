@@ -109,7 +109,7 @@ final class LaggingReaderTest {
   }
 
   @Test
-  void replicasThatAllLagRepeatOnlyTheFirstQuery() {
+  void replicasThatAllLagRepeatNoQuery() {
     isSlow = _ -> true;
     write(15);
     asked = 0;
@@ -122,7 +122,7 @@ final class LaggingReaderTest {
     }
 
     VirtualBed.pass(Duration.ofSeconds(5));
-    assertTrue(asked <= 5, asked + " executions of 4 queries");
+    assertEquals(4, asked);
     assertEquals(1, Arrays.stream(executed).distinct().count());
   }
 }

@@ -28,6 +28,9 @@ final class Attempts<T> {
   /** The sequence number of a probe. */
   private static final long PROBE_SEQUENCE = -1;
 
+  /** The sequence number of a probe that asks another replica for its lag. */
+  private static final long COMPARISON_SEQUENCE = -2;
+
   /** The probes that a node may leave unanswered after it has confirmed the attempt. */
   private static final int PROBES_OF_A_WORKING_NODE = 3;
 
@@ -102,6 +105,12 @@ final class Attempts<T> {
   /** The last {@link Destinations#progressOfFrame} that has counted as a confirmation. */
   private long progressOfFrame;
 
+  /** The replica that was asked for its lag; null if none was. */
+  private @Nullable T compared;
+
+  /** The instances that the node of the attempt had yet to execute at that time. */
+  private long unexecuted;
+
   private String lastTrouble = "";
 
   Attempts(Shared<T> shared, GroupKey group, Map<GroupKey, T> preferred, long now) {
@@ -150,21 +159,42 @@ final class Attempts<T> {
   }
 
   /**
-   * Ends the attempt of a query if the answer to a probe names another replica, because its own one
-   * lags. Returns whether the attempt has ended. A group has one detour at a time, so replicas that
-   * all lag do not pass their queries around.
+   * Takes the answer to the probe of a query. If its replica lags, asks the one that it names for
+   * its own lag, or ends the attempt if a detour exists. Returns whether the attempt has ended.
    */
-  boolean endIfLagging(GroupReply answer, long now) {
+  boolean endIfLagging(long session, GroupReply answer, long now) {
     T other = isPresent(answer) && failures == 0 ? find(Replies.better(answer)) : null;
-    if (other == null || node == null) {
+    if (other == null) {
       return false;
     }
     Detour<T> detour = detour(now);
-    if (detour == null) {
-      shared.detours.put(group, new Detour<>(node, other, now + DETOUR_NANOS));
-    } else if (!isAt(detour.lagging)) {
+    if (detour != null) {
+      return isAt(detour.lagging) && leave();
+    }
+    compared = other;
+    unexecuted = answer.getUnexecuted();
+    shared.destinations.send(other, probe(~id, session, COMPARISON_SEQUENCE));
+    return false;
+  }
+
+  static boolean answersComparison(long sequence) {
+    return sequence == COMPARISON_SEQUENCE;
+  }
+
+  /** Begins a detour if the other replica has less than half the lag. Returns whether it has. */
+  boolean endIfOtherIsAhead(GroupReply answer, long now) {
+    if (node == null
+        || compared == null
+        || answer.getAttempt() != ~id
+        || !answer.hasUnexecuted()
+        || 2 * answer.getUnexecuted() >= unexecuted) {
       return false;
     }
+    shared.detours.put(group, new Detour<>(node, compared, now + DETOUR_NANOS));
+    return leave();
+  }
+
+  private boolean leave() {
     node = null;
     failures++;
     wasSlow = true;
@@ -210,10 +240,6 @@ final class Attempts<T> {
 
   void send(CallRequest request) {
     shared.destinations.send(Objects.requireNonNull(node), request);
-  }
-
-  private void send(GroupRequest.Builder request) {
-    shared.destinations.send(Objects.requireNonNull(node), request.build());
   }
 
   /**
@@ -302,13 +328,17 @@ final class Attempts<T> {
     }
     openProbes++;
     silentSince = now;
-    send(
-        group
-            .request(GroupRequest.Kind.PROBE)
-            .setAttempt(id)
-            .setSession(session)
-            .setSequence(PROBE_SEQUENCE));
+    shared.destinations.send(node, probe(id, session, PROBE_SEQUENCE));
     return false;
+  }
+
+  private GroupRequest probe(long attempt, long session, long sequence) {
+    return group
+        .request(GroupRequest.Kind.PROBE)
+        .setAttempt(attempt)
+        .setSession(session)
+        .setSequence(sequence)
+        .build();
   }
 
   /** Whether the node is due for a probe. */

@@ -159,7 +159,12 @@ final class QueryRun<T> {
   /** Takes a reply without an answer to a single query. */
   void notAnswered(GroupReply reply, long now) {
     if (Attempts.answersProbe(reply.getSequence())) {
-      if (attempts.endIfLagging(reply, now) || attempts.endUnlessWorking(reply, now)) {
+      if (attempts.endIfLagging(id, reply, now) || attempts.endUnlessWorking(reply, now)) {
+        isSent = false;
+        tick(now);
+      }
+    } else if (Attempts.answersComparison(reply.getSequence())) {
+      if (attempts.endIfOtherIsAhead(reply, now)) {
         isSent = false;
         tick(now);
       }

@@ -9,7 +9,6 @@ import io.github.skywalker.network.requests.Runs;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupReply.Kind;
 import io.github.skywalker.proto.GroupRequest;
-import io.github.skywalker.proto.Member;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -96,13 +95,22 @@ final class RelayTickets {
   private static final class Attempt {
     final Set<Ticket> tickets = new LinkedHashSet<>(2);
     long heardAt;
-    boolean isComputing;
 
-    /** The replica that the node has named for a query, because its own one lags. */
-    @Nullable Member other;
+    /** The last answer to a probe that has confirmed the attempt; null if a result has followed. */
+    @Nullable GroupReply working;
 
     /** The ticket of the last probe, if the node has denied that it works; otherwise 0. */
     long deniedAt;
+
+    GroupReply describe(GroupReply.Builder reply) {
+      if (working != null) {
+        reply.setIsComputing(working.getIsComputing());
+        if (working.hasBetter()) {
+          reply.setBetter(working.getBetter()).setUnexecuted(working.getUnexecuted());
+        }
+      }
+      return reply.build();
+    }
   }
 
   private final long maxBytes;
@@ -184,9 +192,7 @@ final class RelayTickets {
       attempt.deniedAt = ticket.id;
     } else {
       attempt.heardAt = now;
-      attempt.isComputing = reply.getIsComputing();
-      attempt.other =
-          reply.getKind() == Kind.WORKING && reply.hasBetter() ? reply.getBetter() : null;
+      attempt.working = reply.getKind() == Kind.WORKING ? reply : null;
       attempt.deniedAt = 0;
     }
     ticket.unanswered -= Runs.count(reply);
@@ -206,9 +212,7 @@ final class RelayTickets {
         .filter(Ticket::isForGroup)
         .findFirst()
         .map(oldest -> oldest.id < attempt.deniedAt ? Kind.NOT_WORKING : Kind.WORKING)
-        .map(kind -> Replies.to(probe, kind).setIsComputing(attempt.isComputing))
-        .map(reply -> attempt.other == null ? reply : reply.setBetter(attempt.other))
-        .map(GroupReply.Builder::build)
+        .map(kind -> attempt.describe(Replies.to(probe, kind)))
         .orElse(null);
   }
 

@@ -256,12 +256,15 @@ public final class RequestServer {
     GroupReply.Builder reply =
         Replies.to(probe, works ? GroupReply.Kind.WORKING : GroupReply.Kind.NOT_WORKING);
     // The query that blocks the machines would be as slow on another replica.
-    if (works
-        && row != null
+    if (row != null
         && group != null
-        && group.readOnly().appliedUpTo() < group.view().chosenUpTo()
+        && view.serves(row.getId())
+        && view.reachesMajority(group)
         && group.reads().blockedNanos() == 0) {
-      targets.nameOtherServer(reply, row);
+      reply.setUnexecuted(Math.max(0, group.view().chosenUpTo() - group.readOnly().appliedUpTo()));
+      if (works && reply.getUnexecuted() > 0) {
+        targets.nameOtherServer(reply, row);
+      }
     }
     return reply.build();
   }
