@@ -236,8 +236,8 @@ record Problem(Level level, String title, String reason, String advice, List<Int
               Level.ERROR,
               groups + " halted on " + lower(name) + ".",
               problem.text(),
-              "A replica that is rebuilding needs no action. If a command has failed, the"
-                  + " operation failed-command shows it: deploy a corrected machine, or run"
+              "A replica that is rebuilding needs no action. If a command has failed on all"
+                  + " members, a restart alone does not help: deploy a corrected machine, or run"
                   + " skip-command. If the states of the replicas differ, run resolve-dispute."
                   + " Otherwise remove the cause that the reason names, and restart the node.");
       case NO_MASTER ->

@@ -325,6 +325,7 @@ final class ManagedPageTest {
     awaitText("problems", "1 of its 3 replicas cannot be replaced, because no spare node");
     assertEquals("false", browser.run("return document.body.innerText.includes('or earlier')"));
 
+    browser.open("about:blank"); // Otherwise the page logs that its server is gone.
     server.close();
     cluster.stop(0);
     open(cluster.start(0));

@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /**
  * Checks each request of a client against the policy, before any handler gets it. The switches here
@@ -62,9 +63,12 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
 
   /** A client needs the types for each of these actions. */
   private boolean checkDescription(Requester from, GroupRequest request) {
-    return (!request.getName().isEmpty()
-            && (rights.allow(from, Action.WRITE, request.getName())
-                || rights.allow(from, Action.SUBSCRIBE, request.getName())))
+    CatalogGroup row = targets.find(from, request);
+    return Stream.of(Action.WRITE, Action.SUBSCRIBE)
+            .anyMatch(action ->
+                request.getName().isEmpty()
+                    ? row != null && rights.allow(from, action, row)
+                    : rights.allow(from, action, request.getName()))
         || inGroup(from, request, Action.READ, ClientGate::refusal);
   }
 

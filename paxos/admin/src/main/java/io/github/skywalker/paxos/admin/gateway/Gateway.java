@@ -22,8 +22,9 @@ import java.util.Set;
  * <p>The addresses begin with {@code /groups/NAME} or {@code /shards/NAME}. Below each of them,
  * {@code /openapi.json} describes the others.
  *
- * <p>A gateway has at most 4,096 connections, and 64 MiB of requests and answers that are on their
- * way. It closes a connection that has not sent its next request, or read its answer, in a minute.
+ * <p>A gateway has at most 4,096 connections, and refuses requests while it holds 64 MiB of others
+ * and of answers. It closes a connection that has not sent its next request, or read its answer, in
+ * a minute.
  *
  * <p>Thread: any. The threads of the gateway are daemons.
  */

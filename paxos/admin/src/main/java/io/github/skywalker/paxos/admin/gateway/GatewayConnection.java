@@ -207,7 +207,7 @@ final class GatewayConnection extends ChannelInboundHandlerAdapter {
     try {
       if (part instanceof HttpRequest head) {
         open = new OpenRequest(head);
-        phase = Phase.READING;
+        enter(Phase.READING, PATIENCE_SECONDS);
       }
       if (open == null || part.decoderResult().isFailure()) {
         isLast = false; // The decoder reads no further request.

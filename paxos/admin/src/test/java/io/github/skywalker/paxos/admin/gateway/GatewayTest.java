@@ -260,6 +260,18 @@ final class GatewayTest {
   }
 
   @Test
+  void aClientThatMayOnlyWriteGetsTheTypes() throws Exception {
+    second.call(DEPOSIT, "{'owner':'writer','amount':1}"); // Later requests have the group's id.
+    DENIED.addAll(List.of(" READ", " SUBSCRIBE"));
+    try {
+      assertTrue(client.shards("bank").of("writer").describe().join().isPresent());
+      assertProblem(403, "forbidden", second.post(BALANCE, "{'owner':'writer'}"));
+    } finally {
+      DENIED.clear();
+    }
+  }
+
+  @Test
   void aTokenStandsForItsClient() throws Exception {
     Path file = Files.writeString(directory.resolve("shop"), "the-token-of-the-shop");
     GatewayOptions options = GatewayOptions.onLoopback(0).withTokenFile("shop", file);
