@@ -3,7 +3,6 @@ package io.github.skywalker.machine;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
-import io.github.skywalker.proto.SplitState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -91,15 +90,6 @@ public record GroupImage(
       long instance, Membership founding, long time, MachineVersions versions) {
     return new GroupImage(
         instance, founding, founding, null, Ballot.ZERO, new TreeMap<>(), time, versions, 0, false);
-  }
-
-  /** Returns the state with which a child of a sealed shard begins. Rule Z2. */
-  public static GroupImage ofChild(SplitState parent, Membership founders) {
-    return ofFounders(
-        parent.getSealedAt(),
-        founders,
-        parent.getSealedTime(),
-        MachineVersions.decode(parent.getSealedVersions().asReadOnlyByteBuffer()));
   }
 
   /** Returns the state with which a copy of this group begins. */

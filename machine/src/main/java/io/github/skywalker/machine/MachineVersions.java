@@ -112,7 +112,7 @@ public record MachineVersions(
   }
 
   /** Reads all complete versions and descriptions that remain in a buffer. */
-  static MachineVersions decode(ByteBuffer in) {
+  public static MachineVersions decode(ByteBuffer in) {
     SortedMap<Integer, Integer> versions = new TreeMap<>();
     Map<Integer, TypeDescription> described = new TreeMap<>();
     while (in.remaining() >= 2 * Integer.BYTES) {

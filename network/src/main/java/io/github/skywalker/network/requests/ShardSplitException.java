@@ -1,6 +1,5 @@
 package io.github.skywalker.network.requests;
 
-import com.google.common.base.Throwables;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 
@@ -20,6 +19,7 @@ public final class ShardSplitException extends NodeException {
 
   /** Whether a future has failed with this exception. */
   public static boolean isCauseOf(Throwable failure) {
-    return Throwables.getRootCause(failure) instanceof ShardSplitException;
+    Throwable cause = failure.getCause();
+    return failure instanceof ShardSplitException || (cause != null && isCauseOf(cause));
   }
 }

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.managed.splits;
 
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.machine.GroupImage;
+import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.feed.ShardSplit;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.checkpoint.LastValueMark;
@@ -49,7 +50,12 @@ record ChildState(ClusterView view, Disk disk, CatalogGroup row, Group child, Gr
     if (feed.getSplit().getSealedAt() != sealedAt) {
       throw new IOException("the checkpoint of its parent lacks the seal at instance " + sealedAt);
     }
-    GroupImage image = GroupImage.ofChild(feed.getSplit(), child.view().founding());
+    GroupImage image =
+        GroupImage.ofFounders(
+            sealedAt,
+            child.view().founding(),
+            feed.getSplit().getSealedTime(),
+            MachineVersions.decode(feed.getSplit().getSealedVersions().asReadOnlyByteBuffer()));
     GroupCheckpoints target = Objects.requireNonNull(child.checkpoints());
     if (target.newest() == 0) {
       List<CheckpointManifest.Item> files = new ArrayList<>(whole.files());
