@@ -120,6 +120,13 @@ public final class ChosenLog {
     return due.computeIfAbsent(machine, id -> new ArrayList<>());
   }
 
+  /** Lets the log of a new shard begin after the instances of its parent. Rule Z2. */
+  void beginAfter(long instance) {
+    while (size() < instance) {
+      log.add(new Chosen(Value.NOOP, Ballot.ZERO, List.of()));
+    }
+  }
+
   /** Adds a value that a ballot has chosen, and executes it. */
   void chosen(long instance, Value value, Ballot ballot) {
     if (instance <= size()) {

@@ -37,6 +37,9 @@ public final class Oracle {
   /** The managed groups with higher ids begin with copies, and are not observed. */
   private int lastObserved = Integer.MAX_VALUE;
 
+  /** The groups with higher ids come from splits. */
+  private int lastOriginal = Integer.MAX_VALUE;
+
   private boolean isCatalogReplaced;
   private BiPredicate<ObservedReplica, String> excusesHalt = (observed, reason) -> false;
   private BiPredicate<ObservedReplica, Long> excusesDeletion = (observed, instance) -> false;
@@ -84,6 +87,17 @@ public final class Oracle {
       TreeSet<Integer> founders = new TreeSet<>();
       replica.state().founding().members().forEach(member -> founders.add(member.nodeId()));
       add(group, founders).begin();
+    }
+  }
+
+  /** Expects that the groups with higher ids begin with the state of a parent. */
+  public void expectSplitsAfter(int group) {
+    lastOriginal = group;
+  }
+
+  private void noteFirstState(int group, Replica replica) {
+    if (group > lastOriginal && group(group).chosen().size() == 0) {
+      group(group).chosen().beginAfter(replica.chosenUpTo());
     }
   }
 
@@ -159,6 +173,7 @@ public final class Oracle {
       public void recovered(int group, Replica replica) {
         if (isChecked && observes(group)) {
           opened(group, replica);
+          noteFirstState(group, replica);
           trace.line(
               host.id(),
               "[%d] recovered: promised %s, chosen up to %d",
@@ -189,6 +204,7 @@ public final class Oracle {
         if (!isChecked || !observes(group)) {
           return;
         }
+        noteFirstState(group, replica);
         if (installs) {
           process.transfers().installed(host.id(), group);
         }

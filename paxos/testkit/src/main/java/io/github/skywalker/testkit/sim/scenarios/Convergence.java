@@ -204,6 +204,9 @@ final class Convergence {
   private String missingReplicas(Host host, Layout layout, RunningTimers timers) {
     Set<Integer> expected = new TreeSet<>(Set.of(Catalog.GROUP));
     for (Layout.Group group : layout.groups()) {
+      if (oracle.group(group.id()) == null) {
+        return "a replica of " + group;
+      }
       ChosenLog log = oracle.group(group.id()).chosen();
       if (!log.members(log.version()).equals(Set.copyOf(Evenness.members(group)))) {
         return "the members " + log.members(log.version()) + " in " + group;

@@ -62,6 +62,8 @@ public enum Feature {
    * The cluster begins in the format of the last release, and an operator finalizes the upgrade.
    */
   OLDER_FORMAT("proposals executed in the older format"),
+  /** Shards are split under a load with keys. */
+  SPLITS("states taken over in a split", 3, Nodes.ANY),
   /** An operator changes the numbers of replicas. */
   RESIZES("resize: OK"),
   /** An operator pauses the moves for a while. */

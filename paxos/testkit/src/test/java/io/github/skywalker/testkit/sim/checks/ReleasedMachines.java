@@ -68,6 +68,9 @@ public final class ReleasedMachines {
 
   private long lastFaultyStart = Long.MAX_VALUE;
 
+  /** The groups with higher ids have other machines. */
+  private int lastGroup = Integer.MAX_VALUE;
+
   public ReleasedMachines(Script script, Oracle oracle) {
     this.script = script;
     this.oracle = oracle;
@@ -139,10 +142,16 @@ public final class ReleasedMachines {
     return correctable.stream().anyMatch(bug -> bug.test(process));
   }
 
+  /** Notes that the groups which are created from now on have other machines. */
+  public void ignoreLaterGroups() {
+    lastGroup = oracle.groups().stream().mapToInt(GroupOracle::group).max().orElseThrow();
+  }
+
   /** Returns the references of the groups that some node has opened, and that are not deleted. */
   public List<ReferenceExecution> groups() {
     return oracle.groups().stream()
         .filter(group -> group.isActive() && group.group() != Catalog.GROUP)
+        .filter(group -> group.group() <= lastGroup)
         .map(group -> reference(group.group()))
         .toList();
   }

@@ -58,9 +58,9 @@ import org.jspecify.annotations.NullMarked;
  *   <li>A backup replaces the cluster, and all its instances are deleted.
  * </ol>
  *
- * <p>The checks are those of {@link ManagedRun}, {@link FeedsRun} and {@link ReleasesRun} together.
- * A command that throws on only some replicas has no effects, because a skip recalls none. {@link
- * Pairs} counts the combinations that have happened.
+ * <p>The checks are those of {@link ManagedRun}, {@link FeedsRun}, {@link ReleasesRun} and {@link
+ * SplitsRun} together. A command that throws on only some replicas has no effects, because a skip
+ * recalls none. {@link Pairs} counts the combinations that have happened.
  *
  * <p>The cluster has four to six hosts. Each step of the orchestrator has only the faults of
  * messages, slow machines, and {@link RolloutFaults}, so that it must keep each majority. The run
@@ -89,6 +89,7 @@ final class MixedRun {
   private final DisputeOperator disputes;
   private final SpecialRequests requests;
   private final FeedsRun feeds;
+  private final SplitsRun splits;
   private final OlderFormat format;
   private final Divergences divergences;
   private final Deployments deployments;
@@ -121,6 +122,7 @@ final class MixedRun {
     this.disputes = new DisputeOperator(script, agenda, divergences, format::tryToFinalize);
     this.requests = new SpecialRequests(script, agenda, clients, operator, releases);
     this.feeds = new FeedsRun(script, agenda, oracle, faults, managed, operator, clients);
+    this.splits = new SplitsRun(stage, managed);
     this.deployments =
         new Deployments(stage, managed, releases, releaseOperator, clients, divergences);
     this.convergence = new Convergence(script, oracle, managed, operator, clients);
@@ -166,7 +168,10 @@ final class MixedRun {
           }
         };
     return node.witness(managed.isWitness(host))
-        .managed(deployments.configure(managed.builder(host, type)).build())
+        .managed(
+            deployments
+                .configure(splits.configure(host, managed.builder(host, type), limits))
+                .build())
         .build();
   }
 
@@ -240,6 +245,9 @@ final class MixedRun {
               early != null ? early : Objects.requireNonNull(late),
               () -> isReplaced = true);
         }
+        if (early == null) {
+          splits.check();
+        }
       }
       if (hasRecovered && swarm.has(Feature.DELETED_DEPLOYMENTS)) {
         oracle.ignoreAllGroups();
@@ -297,6 +305,8 @@ final class MixedRun {
       return;
     }
     script.hosts.forEach(Host::start);
+    releases.ignoreLaterGroups();
+    splits.begin();
     if (format.needsFinalization()) {
       agenda.recur(
           "finalize",
@@ -330,6 +340,12 @@ final class MixedRun {
     repair();
     if (!finalizeFormat() || !convergence.await(0)) {
       return false;
+    }
+    if (swarm.has(Feature.SPLITS)) {
+      splits.finish();
+      if (!convergence.await(0)) {
+        return false;
+      }
     }
     for (ReferenceExecution group : releases.groups()) {
       script.await(() -> releaseOperator.missingVersion(group));

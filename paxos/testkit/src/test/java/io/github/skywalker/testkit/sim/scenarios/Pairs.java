@@ -92,6 +92,9 @@ public final class Pairs {
       if (hasOlderFormat() && List.of(first, second).contains(new Part(Feature.WRONG_DECISIONS))) {
         return "a decision needs the newest format";
       }
+      if (hasOlderFormat() && List.of(first.kind, second.kind).contains(Feature.SPLITS)) {
+        return "a split is refused before the upgrade is finalized";
+      }
       return EnumSet.of(first.nodes(), second.nodes())
               .equals(EnumSet.of(Feature.Nodes.FIXED, Feature.Nodes.EPHEMERAL))
           ? "an ephemeral node never keeps its name without its disk"
