@@ -150,6 +150,7 @@ public final class GroupCheckpoints {
         displaced = replaced;
       }
     }
+    beforeReceived = markers.beforeUnloaded(newest());
     return true;
   }
 
@@ -275,14 +276,41 @@ public final class GroupCheckpoints {
   }
 
   /** Called before a received checkpoint gets its name. A repair always loads that one. */
-  void receiving() {
-    beforeReceived = markers.isDamaged() ? 0 : ofMachines();
+  void receiving(long instance) throws IOException {
+    long own = ofMachines();
+    if (own > 0 && !markers.isDamaged() && sharesFiles(own)) {
+      markers.noteUnloaded(instance, own);
+      beforeReceived = own;
+    } else {
+      beforeReceived = 0;
+      markers.forgetUnloaded();
+    }
   }
 
-  /** Notes that the machines load a checkpoint. */
-  public void loading(long instance) {
-    if (instance > beforeReceived) {
+  private boolean sharesFiles(long instance) throws IOException {
+    try {
+      return !immutableFiles(manifest(instance)).isEmpty();
+    } catch (DamagedException damaged) {
+      return false; // It has no checksums that a later checkpoint could keep.
+    }
+  }
+
+  /** Notes that the machines begin to load a checkpoint. Thread: any. */
+  public void loading(long instance) throws IOException {
+    if (beforeReceived > 0 && instance > beforeReceived) {
       beforeReceived = 0;
+      markers.forgetUnloaded();
+    }
+  }
+
+  /** Notes that the machines share their files with a new checkpoint of their own. */
+  private void written(long instance) throws IOException {
+    if (beforeReceived > 0 && instance < newest()) {
+      beforeReceived = instance;
+      markers.noteUnloaded(newest(), instance);
+    } else if (beforeReceived > 0) {
+      beforeReceived = 0;
+      markers.forgetUnloaded();
     }
   }
 
@@ -583,7 +611,7 @@ public final class GroupCheckpoints {
     }
     DurableFiles.write(disk, taking.resolve(MANIFEST), bytes);
     seal(taking, manifest, written.copiedBytes(), mayReplace);
-    beforeReceived = beforeReceived > 0 && instance < newest() ? instance : 0;
+    written(instance);
     return manifest;
   }
 
@@ -621,7 +649,7 @@ public final class GroupCheckpoints {
     }
     disk.rename(takingDirectory(instance), sealedDirectory(instance));
     add(instance);
-    beforeReceived = 0;
+    written(instance);
     measure(manifest, manifest.totalBytes());
   }
 
@@ -756,7 +784,7 @@ public final class GroupCheckpoints {
     }
     int kept = 0;
     for (long instance : instances()) {
-      if (kept < count || inUse.test(instance)) {
+      if (kept < count || inUse.test(instance) || (count > 0 && instance == beforeReceived)) {
         kept++;
       } else {
         delete(instance);
@@ -793,6 +821,7 @@ public final class GroupCheckpoints {
     Invariant.check(markers.isDamaged(), "The files of checkpoints are deleted without a mark");
     markers.noteUnreadable(UnreadableCheckpoints.NONE);
     suspect.delete();
+    beforeReceived = 0;
     keep(1, instance -> false);
     long newest = newest();
     if (newest > 0) {

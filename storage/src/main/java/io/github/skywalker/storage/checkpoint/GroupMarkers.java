@@ -7,6 +7,7 @@ import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.util.SmallLists;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ public final class GroupMarkers {
   private static final String KEPT_OUTPUTS = "kept-outputs";
   private static final String UNREADABLE = "unreadable";
   private static final String FOREIGN = "foreign";
+  private static final String UNLOADED = "unloaded";
 
   private final GroupCheckpoints group;
   private final Disk disk;
@@ -51,7 +53,7 @@ public final class GroupMarkers {
 
   /** Notes a name in the directory of the group. */
   void listed(String name) throws IOException {
-    if (List.of(SKIPPED, DIFFERENT_STATES, KEPT_OUTPUTS, FOREIGN).contains(name)) {
+    if (List.of(SKIPPED, DIFFERENT_STATES, KEPT_OUTPUTS, FOREIGN, UNLOADED).contains(name)) {
       setExists(name, true);
     } else if (name.equals(UNREADABLE)) {
       setExists(name, true);
@@ -185,6 +187,36 @@ public final class GroupMarkers {
   public @Nullable String damagedFile() throws IOException {
     byte[] name = isDamaged ? DurableFiles.read(disk, group.directory().resolve(DAMAGED)) : null;
     return name == null ? null : new String(name, UTF_8);
+  }
+
+  /**
+   * Records durably that the machines have not loaded a received checkpoint, and still share their
+   * files with an earlier one. Rule C10. Thread: any.
+   */
+  void noteUnloaded(long received, long ofMachines) throws IOException {
+    synchronized (loadingLock) {
+      new CheckedFile(group, UNLOADED)
+          .write(ByteBuffer.allocate(2 * Long.BYTES).putLong(received).putLong(ofMachines).array());
+    }
+  }
+
+  /** Ends {@link #noteUnloaded}. The next sync of the directory makes that durable. Thread: any. */
+  void forgetUnloaded() throws IOException {
+    synchronized (loadingLock) {
+      new CheckedFile(group, UNLOADED).delete();
+    }
+  }
+
+  /** Returns the checkpoint that {@link #noteUnloaded} has named for a received one; else 0. */
+  long beforeUnloaded(long received) throws IOException {
+    try {
+      ByteBuffer noted = ByteBuffer.wrap(new CheckedFile(group, UNLOADED).read());
+      return noted.remaining() == 2 * Long.BYTES && noted.getLong() >= received
+          ? noted.getLong()
+          : 0;
+    } catch (DamagedException damaged) {
+      return 0; // The next checkpoint then reads all files of the machines.
+    }
   }
 
   /** Returns the file with the list of skipped commands. */

@@ -461,7 +461,7 @@ public final class StagedCheckpoint {
     disk.syncDirectory(directory);
     CheckpointManifest content = requireNonNull(manifest);
     long copiedBytes = checkpoints.mutableBytes(directory, content);
-    checkpoints.receiving();
+    checkpoints.receiving(instance);
     // A repair replaces a damaged checkpoint of the same instance. Rule H3.
     checkpoints.seal(directory, content, copiedBytes, same -> checkpoints.markers().isDamaged());
     return true;

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checkpoints that share immutable files: their checksums, transfers and verification. */
 final class ImmutableFilesTest {
@@ -40,11 +42,15 @@ final class ImmutableFilesTest {
   /** The checkpoints of a node, and the directory of its machine. */
   private static final class Replica {
     final Path files;
-    final GroupCheckpoints checkpoints;
+    GroupCheckpoints checkpoints;
 
     Replica(Path data) throws IOException {
       files = Files.createDirectories(data.resolve("machine"));
       checkpoints = GroupCheckpoints.open(new FileDisk(), data, 0);
+    }
+
+    void restart() throws IOException {
+      checkpoints = GroupCheckpoints.open(new FileDisk(), files.getParent(), 0);
     }
 
     /** Gives a name to a new file. */
@@ -241,12 +247,18 @@ final class ImmutableFilesTest {
     assertEquals(PREFIX + "c", damage.file());
   }
 
-  @Test
-  void aReceivedCheckpointThatIsNotLoadedHidesNoDamage() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"nothing", "restart", "cleaning"})
+  void aReceivedCheckpointThatIsNotLoadedHidesNoDamage(String meanwhile) throws Exception {
     receiver.create("own", "good");
     CheckpointManifest first = receiver.take(1, "own");
     sender.create("a", "other");
     transfer(sender.take(2, "a"));
+    switch (meanwhile) {
+      case "restart" -> receiver.restart();
+      case "cleaning" -> receiver.checkpoints.keep(1, _ -> false);
+      default -> {}
+    }
     receiver.damage("own", "evil");
 
     assertNotNull(finish(new ImmutableFileScan(receiver.checkpoints)));
@@ -260,6 +272,7 @@ final class ImmutableFilesTest {
     sender.create("a", "other");
     transfer(sender.take(2, "a"));
     receiver.checkpoints.loading(2);
+    receiver.restart();
     receiver.damage("own", "evil");
     assertNull(finish(new ImmutableFileScan(receiver.checkpoints)));
 

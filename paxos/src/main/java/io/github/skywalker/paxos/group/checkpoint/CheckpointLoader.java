@@ -39,7 +39,6 @@ public record CheckpointLoader(
    */
   public void load(long instance, long time, boolean trusted) {
     scheduler.loading(instance);
-    kept.loading(instance);
     inUse.hold(instance);
     Runnable ended = instance > newestAtStart ? progress.beginLoad(kept.group()) : () -> {};
     applier

@@ -90,6 +90,7 @@ final class LoadedCheckpoint implements CheckpointSource {
 
   @Override
   public void begin() throws IOException {
+    checkpoints.loading(instance);
     checkpoints.markers().noteLoading(instance);
   }
 
