@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
@@ -68,8 +67,23 @@ final class ClockWarningsTest {
   }
 
   @Test
-  void twoNodesWithDifferentClocksWarnUntilTheOperatorHasRepairedTheTime() throws IOException {
+  void twoNodesWithDifferentClocksFollowTheEarlierOneWhoeverLeads() throws IOException {
     restartTwoWithOneClockAhead(HOUR);
+
+    for (int master : new int[] {0, 2}) {
+      awaitWarning(master, NO_MAJORITY);
+      Wait.seconds(10)
+          .until(
+              () -> cluster.node(2).control().moveMaster(group, cluster.id(master)).join(),
+              moved -> moved.status() == Status.OK);
+      // An id is refused if the group is two seconds behind it, or ten minutes ahead.
+      assertEquals(Status.OK, proposeWithId().status());
+    }
+  }
+
+  @Test
+  void twoNodesWithDifferentClocksWarnUntilTheOperatorHasSetTheLateOne() throws IOException {
+    restartTwoWithOneClockAhead(-HOUR);
     awaitWarning(0, NO_MAJORITY);
     awaitWarning(2, NO_MAJORITY);
     ProposeResult refused = proposeWithId();
@@ -77,9 +91,6 @@ final class ClockWarningsTest {
     assertTrue(refused.detail().contains("the clocks of the nodes"), refused::detail);
 
     setClock(0, 0);
-    awaitWarning(0, "reset-time");
-    ControlResult reset = cluster.node(0).control().resetTime(group).join();
-    assertEquals(Status.OK, reset.status(), reset::detail);
     awaitNoClockWarning(0, 2);
     Wait.seconds(10).until(this::proposeWithId, result -> result.status() == Status.OK);
   }

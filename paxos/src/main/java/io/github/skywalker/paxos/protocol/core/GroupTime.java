@@ -100,7 +100,7 @@ final class GroupTime {
   /**
    * Returns the time of the group now, in milliseconds since 1970; 0 if it has none. While the
    * clock of this node does not agree with a majority, the time continues from the last one by the
-   * monotonic clock: Rule T2.
+   * monotonic clock, or from the earliest clock: Rule T2.
    */
   private long present(Voters voters, long now) {
     long own = clocks.millis();
@@ -108,14 +108,17 @@ final class GroupTime {
     if (agrees && own >= last) {
       return own;
     }
+    // Unless a majority of the clocks is wrong, the earliest one is not ahead.
+    long earliest = clocks.earliest(self, voters.nodes(), own, now);
     if (last == 0) {
-      return clocks.earliest(self, voters.nodes(), own, now);
+      return earliest;
     }
     lastAt = lastAt == Times.NEVER ? now : lastAt; // The log was replayed at an unknown time.
     long passed = Math.max(0, now - lastAt) / NANOS_PER_MILLI;
     // Rule T2. At half the speed, the clocks catch up with a group that is a little ahead.
     boolean isNear = agrees && last - own <= WallClocks.MAX_STEP_MILLIS;
-    return last + (isNear ? passed / 2 : passed);
+    long continued = last + (isNear ? passed / 2 : passed);
+    return earliest - continued > WallClocks.MAX_DIFFERENCE_MILLIS ? earliest : continued;
   }
 
   /** Returns a number above the tokens of any former group that this one replaces. Rule L9. */

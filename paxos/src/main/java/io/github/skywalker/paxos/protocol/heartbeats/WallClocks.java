@@ -116,7 +116,10 @@ public final class WallClocks {
     return agreeing >= members.majority();
   }
 
-  /** Returns whether a majority of the known clocks, without their jumps, shows a time of day. */
+  /**
+   * Returns whether a majority of the known clocks, or the only other one, shows a time of day
+   * without their jumps.
+   */
   public boolean isFollowedByMajority(long millis, long now) {
     int known = 1;
     int agreeing = Math.abs(millis() - millis) <= MAX_DIFFERENCE_MILLIS ? 1 : 0;
@@ -125,7 +128,7 @@ public final class WallClocks {
       known += ahead == Long.MAX_VALUE ? 0 : 1;
       agreeing += Math.abs(ahead) <= MAX_DIFFERENCE_MILLIS ? 1 : 0;
     }
-    return agreeing > known / 2;
+    return agreeing > known / 2 || (known == 2 && agreeing == 1);
   }
 
   /**
