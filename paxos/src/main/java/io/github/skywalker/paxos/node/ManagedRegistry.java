@@ -21,6 +21,8 @@ import io.github.skywalker.paxos.group.services.CatalogFacts;
 import io.github.skywalker.paxos.group.services.NodeServices;
 import io.github.skywalker.paxos.managed.catalog.HostedGroups;
 import io.github.skywalker.paxos.protocol.core.Event;
+import io.github.skywalker.paxos.protocol.life.Decision;
+import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
@@ -191,23 +193,29 @@ public final class ManagedRegistry implements HostedGroups {
   }
 
   @Override
-  public CompletableFuture<Boolean> removeFollower(int id) {
+  public CompletableFuture<Boolean> removeFollower(int id, Decision known) {
     // On the group's loop, so that the node cannot become a member between the check and the
     // removal.
     return CompletableFuture.completedFuture(id)
-        .thenComposeAsync(this::removeNow, loops.ofGroup(id));
+        .thenComposeAsync(_ -> removeNow(id, known), loops.ofGroup(id));
   }
 
-  private CompletableFuture<Boolean> removeNow(int id) {
+  private CompletableFuture<Boolean> removeNow(int id, Decision known) {
     Group group = registry.getUnlessClosed(id);
     int self = resources.nodeId();
     if (group == null
         || group.view().membership().contains(self)
         || group.view().needs(self)
+        || mayBeNamed(group.life().view(), known)
         || !registry.forget(group)) {
       return CompletableFuture.completedFuture(false);
     }
     return group.shutdown().dropNow().thenApply(nothing -> true);
+  }
+
+  /** The survey that has allowed a removal may be older than a dispute or decision. Rule I6. */
+  private static boolean mayBeNamed(LifeView now, Decision known) {
+    return now.isPinned() || now.isInDispute() || now.dispute().decision().supersedes(known);
   }
 
   @Override

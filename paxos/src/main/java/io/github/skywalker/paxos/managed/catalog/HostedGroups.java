@@ -4,6 +4,7 @@ import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.services.CatalogFacts;
+import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.proto.LoggedVotes;
 import java.util.List;
 import java.util.SortedSet;
@@ -65,8 +66,12 @@ public interface HostedGroups {
   /** Replaces the catalog, which is not open, by one that begins with an image. */
   CompletableFuture<Void> replaceCatalog(Membership founding, String file, byte[] image);
 
-  /** Removes a group if its members no longer need this node. Returns whether it was removed. */
-  CompletableFuture<Boolean> removeFollower(int group);
+  /**
+   * Removes a group if its members no longer need this node. Returns whether it was removed.
+   *
+   * @param known the last decision before the members were asked. A later one may name this state.
+   */
+  CompletableFuture<Boolean> removeFollower(int group, Decision known);
 
   /** Removes a group that was deleted, whether it is open or not. */
   CompletableFuture<Void> delete(int group);

@@ -20,6 +20,7 @@ import io.github.skywalker.paxos.managed.catalog.Members;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.managed.moves.Mover;
 import io.github.skywalker.paxos.managed.moves.TypeVersions;
+import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.life.Remainder;
 import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.paxos.runtime.NodeResources;
@@ -261,11 +262,12 @@ public final class LocalReplicas {
         && group.life().view().needsMachines()) {
       tasks.run(id, "Replacing the machines", () -> renew(row, group));
     } else if (row != null && group != null && !hasEnded(id) && isSurplus(row, group.view())) {
+      Decision known = group.life().view().dispute().decision();
       tasks.runIf(
           id,
           "Removing the replica",
           () -> confirmSurplus(row, group),
-          () -> removal.removeFollower(id));
+          () -> removal.removeFollower(id, known));
     } else if (row != null && group != null) {
       former.releaseIfSafe(row, group);
       mover.check(row, group, now);

@@ -8,6 +8,7 @@ import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.paxos.group.copy.SetAside;
 import io.github.skywalker.paxos.managed.catalog.HostedGroups;
+import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.KeptReplica;
@@ -133,9 +134,9 @@ public final class ReplicaRemoval {
   }
 
   /** Removes a replica that has left its group, if the members no longer need it. */
-  CompletableFuture<Void> removeFollower(int group) {
+  CompletableFuture<Void> removeFollower(int group, Decision known) {
     return groups
-        .removeFollower(group)
+        .removeFollower(group, known)
         .thenCompose(
             isRemoved -> isRemoved ? cleanUp(group) : CompletableFuture.completedFuture(null));
   }
