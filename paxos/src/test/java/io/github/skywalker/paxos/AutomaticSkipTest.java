@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -245,6 +246,21 @@ final class AutomaticSkipTest {
       assertEquals(3L, calls.get(2).join().output());
       assertThrown(calls.get(1).join());
       assertThrown(calls.get(3).join());
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void aSkipDoesNotWaitForACheckpointThatIsBeingWritten() throws IOException {
+    try (TestCluster cluster = found(group -> group.machine(new Counter(true)))) {
+      List<Runnable> late = new ArrayList<>();
+      cluster.world(2).diverts = (loop, task) -> loop.contains("checkpoints") && late.add(task);
+
+      ProposeResult result = propose(cluster, "bad").join();
+
+      cluster.world(2).diverts = (_, _) -> false;
+      late.forEach(Runnable::run);
+      assertThrown(result);
     }
   }
 

@@ -864,7 +864,7 @@ public final class GroupCheckpoints {
   }
 
   /** Deletes all files of the group. */
-  public void deleteAll() throws IOException {
+  public synchronized void deleteAll() throws IOException {
     instances.forEach(this::remove);
 
     isPathDurable = false;

@@ -237,18 +237,23 @@ public final class FailedCommands {
         long next = parts.view().chosenUpTo() + 1; // Before the survey: Rule K3.
         life.step(new LifeEvent.SkipPlanned(next));
         GroupCheckpoints files = kept;
-        context.checkpointLoop().execute(() -> storePlan(files, failure, next));
+        // The loop of checkpoints may be busy for as long as the state is large.
+        parts
+            .services()
+            .resources()
+            .loops()
+            .background()
+            .execute(() -> storePlan(files, failure, next));
       }
     }
 
     /** The skip may count after this call has ended, and after a restart. Rule K5. */
     private void storePlan(GroupCheckpoints files, MachineFailure failure, long next) {
       try {
-        if (life.view().hasEnded()) { // Its files may be gone.
+        if (!StoredDispute.writePresent(files, life, () -> life.view().hasEnded())) {
           end(Status.UNAVAILABLE, "the replica has ended: " + life.view().reason());
           return;
         }
-        StoredDispute.write(files, life.view().dispute());
         context
             .loop()
             .execute(() -> parts.survey().askBeforeSkip(answers -> decide(failure, answers, next)));

@@ -136,9 +136,7 @@ public final class RebuildSteps {
         .execute(() -> {
           LifeView now = life.view();
           try {
-            if (!shutdown.isRemoved()) {
-              StoredDispute.write(kept, now.dispute());
-            }
+            var _ = StoredDispute.writePresent(kept, life, shutdown::isRemoved);
           } catch (IOException failed) {
             log.warn(
                 "Group {}: its dispute cannot be stored yet: {}",

@@ -2,12 +2,14 @@ package io.github.skywalker.paxos.group.life;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.paxos.group.status.DisputeCodec;
+import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.paxos.protocol.life.DisputeState;
 import io.github.skywalker.paxos.protocol.life.StateFault;
 import io.github.skywalker.proto.DisputeRecord;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +39,24 @@ public final class StoredDispute {
     }
   }
 
-  static void write(GroupCheckpoints kept, DisputeState state) throws IOException {
+  /**
+   * Writes the present state, unless the files of the group may be gone. Two loops call this, so it
+   * holds the lock that also guards the deletion of these files.
+   *
+   * @return whether it has written the state
+   */
+  static boolean writePresent(GroupCheckpoints kept, LifeLoop life, BooleanSupplier isGone)
+      throws IOException {
+    synchronized (kept) {
+      if (isGone.getAsBoolean()) {
+        return false;
+      }
+      write(kept, life.view().dispute());
+      return true;
+    }
+  }
+
+  private static void write(GroupCheckpoints kept, DisputeState state) throws IOException {
     kept.markers().differentStates().write(DisputeCodec.write(state).toByteArray());
   }
 }
