@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.loads;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
@@ -22,9 +23,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Gives any subset of the hosts wrong digests for a while, and ends the disputes. While all states
- * are right, it names any member. After a divergence it names a right state if one runs, with
- * {@link Feature#WRONG_DECISIONS} only just after a wrong one. Rules H8 to H10.
+ * Gives any subset of the hosts wrong digests for a while, and ends the disputes when the health
+ * says so. While all states are right, it names any member. After a divergence it names a right
+ * state if one runs, with {@link Feature#WRONG_DECISIONS} only just after a wrong one. Rules H8 to
+ * H10.
  */
 @NullMarked
 public final class DisputeOperator {
@@ -159,19 +161,20 @@ public final class DisputeOperator {
       Node node = Script.node(host);
       node.groups().stream()
           .map(its -> LocalReplica.of(node, its).report())
-          .filter(this::needsDecision)
+          .filter(report -> needsDecision(host, report))
           .forEach(report -> decide(host, report));
     }
     script.fabric.scheduler().after(1 + decisions.nextLong(script.swarm.leaseNanos), this::watch);
   }
 
-  /** A replica that is being rebuilt may wait for a named state that is lost. */
-  private boolean needsDecision(GroupReport report) {
-    return report.membership().contains(report.nodeId())
-        && (report.dispute().isPresent()
-            || (report.state() == GroupReport.State.REBUILDING
-                && decisions.nextBoolean()
-                && isStuck(report)));
+  /** The health cannot tell whether a named state is lost, or still on its way. */
+  private boolean needsDecision(Host host, GroupReport report) {
+    if (!report.membership().contains(report.nodeId()) || report.group() == Catalog.GROUP) {
+      return false;
+    }
+    Set<Advice> named = Advice.of(host, report.group());
+    return named.contains(Advice.NAME_STATE)
+        || (named.contains(Advice.NAME_OTHER_STATE) && decisions.nextBoolean() && isStuck(report));
   }
 
   /** Each further decision would end the transfers of the last one. */

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Deploys releases, raises versions, changes the members of static groups, and repairs replicas
- * that have stopped. It tries to skip each command that has thrown, also if the library must
- * refuse.
+ * that have stopped, by the step that their {@link Advice health names}. During the faults of the
+ * scenario {@code releases}, it also asks for skips that the library must refuse.
  */
 @NullMarked
 public final class ReleaseOperator {
@@ -244,34 +244,29 @@ public final class ReleaseOperator {
       if (!isManaged || random.nextInt(4) == 0) { // Otherwise the cluster may replace the replica.
         deploy(random, host, newest);
       }
-    } else if (command != null && lacksSkip(host, id, command) && !needsNewMachines(host, id)) {
+      return;
+    }
+    Set<Advice> named = Advice.of(host, id);
+    boolean isCareless = !swarm.isMixed() && !agenda.hasStopped();
+    if (named.contains(Advice.RESTART) && !isManaged) {
+      deploy(random, host, newest);
+    } else if (command != null && (named.contains(Advice.SKIP_COMMAND) || isCareless)) {
       call(
           host,
           group,
           "describe",
           control -> control.failedCommand(id),
           failed -> skip(random, host, group, command, failed));
-    } else if (!isManaged) {
-      deploy(random, host, newest);
+    } else if (named.contains(Advice.CORRECT_MACHINE)) {
+      correctSometimes(random, host);
     }
   }
 
-  /**
-   * Whether a host knows of no skip of the command. It may be chosen all the same: in a group
-   * without a master, only a further call then completes it.
-   */
-  private static boolean lacksSkip(Host host, int group, Command command) {
-    return command.skippedAt == 0
-        || LocalReplica.of(Script.node(host), group).report().chosenUpTo() < command.skippedAt;
-  }
-
-  /** Whether a skip has outdated the machines, which may have thrown at another command. */
-  private static boolean needsNewMachines(Host host, int group) {
-    return LocalReplica.of(Script.node(host), group)
-        .report()
-        .haltReason()
-        .orElse("")
-        .contains("needs new machines");
+  /** The new process may have a corrected machine. */
+  private void correctSometimes(SplittableRandom random, Host host) {
+    if ((random.nextInt(8) == 0 || isRefusedTooOften(host)) && host.isOpen()) {
+      deploy(random, host, newest);
+    }
   }
 
   private void skip(
@@ -281,7 +276,7 @@ public final class ReleaseOperator {
       Command command,
       FailedCommand failed) {
     group.update();
-    if (command.skippedAt != 0 && releases.skipsByItself() && !isNamed(group, command, failed)) {
+    if (command.skippedAt != 0 && !isNamed(group, command, failed)) {
       return; // The replica has gone on to another command.
     }
     if (!isNamed(group, command, failed)) {
@@ -305,10 +300,8 @@ public final class ReleaseOperator {
           group.update();
           if (result.status() == Status.OK && command.skippedAt == 0) {
             group.fail("correct results", "the skip of %s is not in the log", command);
-          } else if (result.status() != Status.OK
-              && (random.nextInt(8) == 0 || isRefusedTooOften(host))
-              && host.isOpen()) {
-            deploy(random, host, newest); // The new process may have a corrected machine.
+          } else if (result.status() != Status.OK) {
+            correctSometimes(random, host);
           }
         });
   }

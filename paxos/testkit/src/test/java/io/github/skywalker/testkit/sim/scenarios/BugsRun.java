@@ -10,6 +10,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.testkit.sim.checks.FaultyMachine;
 import io.github.skywalker.testkit.sim.checks.FaultyMachine.Bug;
 import io.github.skywalker.testkit.sim.checks.RightStates;
+import io.github.skywalker.testkit.sim.loads.Advice;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.ManagedHosts;
 import io.github.skywalker.testkit.sim.world.Script;
@@ -412,18 +413,26 @@ final class BugsRun {
     script.fabric.figures().count("faults of machines overcome");
   }
 
-  /** Waiting replicas must recover by themselves, so only a dispute gets a decision. */
+  /** Waiting replicas must recover by themselves, so only the health asks for a decision. */
   private boolean decideUntilRight() {
-    if (!members(report -> report.dispute().isPresent()).isEmpty()) {
+    if (isAdvised(Advice.NAME_STATE)) {
       decide();
+    }
+    if (!members(report -> report.dispute().isPresent()).isEmpty()) {
       return false;
     }
-    if (members(report -> report.state() != State.REBUILDING).isEmpty()) {
+    if (isAdvised(Advice.NAME_OTHER_STATE)) {
       // The keepers may be damaged, while a restart has left an overruled member with their state.
       withAny(
           members().stream().filter(states::startsRight).toList(),
           right -> call(right, "decision", control(right).resolveDispute(group, right.nodeId())));
     }
     return rightMembers().equals(members());
+  }
+
+  private boolean isAdvised(Advice step) {
+    return members().stream()
+        .filter(Host::isOpen)
+        .anyMatch(host -> Advice.of(host, group).contains(step));
   }
 }
