@@ -35,6 +35,7 @@ import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.checkpoint.UnreadableCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.util.Progress;
+import io.github.skywalker.util.Rare;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalInt;
@@ -192,6 +193,7 @@ public final class GroupOpener {
       opened.applier().noteFormerMachines(hint);
     }
     if (returns && hint > replica.chosenUpTo()) {
+      Rare.reached("D9: a returning replica learns before it votes");
       replica.learnAgain(hint);
       opened.groupLoop().announceWhenVoting();
     }
@@ -366,6 +368,7 @@ public final class GroupOpener {
       damage = unreadable.getMessage();
     }
     if (damage != null) {
+      Rare.reached("X1: a damaged log may have lost votes");
       replica.learnOnly(damage + REPLACE_NODE);
     } else if (fault == null && losses != null && replica.damage() == null) {
       learnAgain(found, hint, losses, replica, opened);
@@ -388,6 +391,7 @@ public final class GroupOpener {
         found,
         from,
         hint);
+    Rare.reached("X2: a damaged log has lost only chosen values");
     replica.learnAgain(hint);
     opened.groupLoop().learnAgain(losses);
   }
@@ -402,6 +406,9 @@ public final class GroupOpener {
       throws IOException {
     // A crash during a load may have left a half-replaced state. Rule C6.
     boolean trusted = !kept.markers().isLoading();
+    if (!trusted) {
+      Rare.reached("C6: a node starts after a crash during a load");
+    }
     // Only a checkpoint replaces a stored state, so the whole log is of no use to such machines.
     long leastCheckpoint = !trusted && opened.applier().heldUpTo() > 0 ? 1 : 0;
     if (hint < kept.markers().unreadable().upTo()) { // The log cannot replace these checkpoints.

@@ -20,6 +20,7 @@ import io.github.skywalker.paxos.protocol.heartbeats.GrantStamp;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.NotInlined;
+import io.github.skywalker.util.Rare;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -181,6 +182,7 @@ final class Acceptor {
   private @Nullable Message refusal(
       Ballot ballot, long first, int from, boolean mayBeProtected, long now) {
     if (ballot.epoch() > state.membership().version()) {
+      Rare.reached("P5: a ballot is of a membership that the acceptor has not learned");
       return new Untaught(ballot, instances.chosenUpTo());
     }
     if (!ballot.above(promised)) {
@@ -191,6 +193,7 @@ final class Acceptor {
       return new Leased(ballot, left);
     }
     if (first <= instances.floor()) {
+      Rare.reached("P6: an acceptor has deleted the first instance of a ballot");
       return new Behind(ballot, instances.chosenUpTo());
     }
     return null;

@@ -7,6 +7,7 @@ import io.github.skywalker.paxos.protocol.core.Message.Accept;
 import io.github.skywalker.paxos.protocol.core.Message.Learn;
 import io.github.skywalker.paxos.protocol.core.Message.Learned;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
+import io.github.skywalker.util.Rare;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -144,6 +145,7 @@ final class Disagreement {
     instance = at;
     answers = new TreeMap<>();
     differing = new TreeSet<>();
+    Rare.reached("V2: another node holds a different value");
     out.report(new Outcome.Disagreed(at, from));
   }
 
@@ -300,6 +302,7 @@ final class Disagreement {
       outvoted.put(node, instance);
       tell(node);
     }
+    Rare.reached("V3: a majority confirms the value of a replica that has disagreed");
     out.report(new Outcome.Agreed(instance, nodesWith(Answer.OTHER)));
     phase = Phase.NONE;
     answers = Collections.emptyMap();

@@ -6,6 +6,7 @@ import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.OriginTable;
 import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.util.NotInlined;
+import io.github.skywalker.util.Rare;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -296,6 +297,7 @@ final class OwnEntries {
       remove(oldest);
       boolean sure = oldest.stage == Stage.WANTED && oldest.entry.fence() == 0 && seenInLog;
       if (oldest.caller != null && sure) {
+        Rare.reached("E6: a checkpoint covers a waiting entry");
         out.report(new Outcome.Covered(oldest.caller));
       } else {
         answer(
@@ -324,6 +326,7 @@ final class OwnEntries {
     long reportAt = now;
     for (Pending each = first; each != null; each = each.next) {
       if (each.stage == Stage.WANTED && each.deadline - now <= 0) {
+        Rare.reached("E4: a tombstone replaces an entry at its deadline");
         each.entry = Entry.tombstone(self, boot, each.entry.sequence());
         each.stage = Stage.TOMBSTONE;
         each.deadline = later(reportAt, now + each.patienceNanos); // Rule E5: in order.

@@ -7,6 +7,7 @@ import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.paxos.protocol.core.Message.Accept;
 import io.github.skywalker.paxos.protocol.heartbeats.Shortages;
 import io.github.skywalker.util.NotInlined;
+import io.github.skywalker.util.Rare;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -225,6 +226,7 @@ final class Phase2 {
     }
     if (window.next() == ownFirst) {
       // A ballot may refuse changes only after it has chosen a value of its own: Rule M5.
+      Rare.reached("M5: a ballot chooses a value of its own before a change");
       return Value.NOOP;
     }
     return requests

@@ -5,6 +5,7 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.protocol.core.Message.Promise;
 import io.github.skywalker.paxos.protocol.core.Message.Report;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.Rare;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -112,6 +113,10 @@ final class ReportedValues {
   }
 
   private static Value valueOf(@Nullable Report report) {
-    return report == null ? Value.NOOP : report.value();
+    if (report == null) {
+      Rare.reached("P9: a new ballot fills an instance without a vote");
+      return Value.NOOP;
+    }
+    return report.value();
   }
 }

@@ -62,7 +62,8 @@ final class SeedRunner {
 
   Outcome run() throws IOException {
     long start = System.nanoTime();
-    FiguresFile file = new FiguresFile(directory.resolve(scenario.name()), Sources.fingerprint());
+    FiguresFile file =
+        new FiguresFile(directory.resolve(scenario.name()), resumable ? Sources.fingerprint() : "");
     for (long from = firstSeed; from < firstSeed + seeds; from += PIECE_SEEDS) {
       int seedCount = (int) Math.min(PIECE_SEEDS, firstSeed + seeds - from);
       Figures known = resumable ? file.read(from, seedCount) : null;

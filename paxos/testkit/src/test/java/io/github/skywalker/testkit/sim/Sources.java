@@ -46,14 +46,20 @@ final class Sources {
     return Long.toHexString(sum.getValue());
   }
 
-  /** Finds the production source file with this name. */
-  static Path named(String name) throws IOException {
+  /** Returns the production source files. */
+  static List<Path> production() throws IOException {
     List<Path> found = new ArrayList<>();
     for (String module : MODULES) {
       try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
-        files.filter(file -> file.endsWith(name)).forEach(found::add);
+        files.filter(file -> file.toString().endsWith(".java")).forEach(found::add);
       }
     }
+    return found;
+  }
+
+  /** Finds the production source file with this name. */
+  static Path named(String name) throws IOException {
+    List<Path> found = production().stream().filter(file -> file.endsWith(name)).toList();
     if (found.size() != 1) {
       throw new IllegalStateException("Not one file of the name " + name + ": " + found);
     }
