@@ -72,6 +72,15 @@ final class DeferredCommits {
     isInInstance = true;
   }
 
+  /**
+   * Notes that a command has thrown. The machine may never continue, so the other machines get its
+   * reservation. The end of the instance reserves all changes again.
+   */
+  void onInterrupted() {
+    onHalfInstance();
+    budget.release(endBatch());
+  }
+
   /** Returns whether a commit now would contain only whole instances. */
   boolean isBetweenInstances() {
     return !isInInstance;

@@ -353,13 +353,22 @@ public abstract class RocksMachine<C, Q, R>
     } catch (Exception | Error failure) {
       if (hasDroppedChanges && database.isUsable()) {
         interrupted = first;
-        commits.onHalfInstance();
+        commits.onInterrupted();
       } else {
         database.abandon(failure);
       }
       throw failure;
     } finally {
       commits.lock.unlock();
+    }
+  }
+
+  /** The changes of the commands before one that has thrown belong to no instance yet. */
+  private void requireWholeInstance() {
+    database.requireUsable();
+    if (interrupted != null) {
+      throw new UncheckedIOException(
+          new IOException(database + " is in the middle of instance " + interrupted.instance()));
     }
   }
 
@@ -388,7 +397,7 @@ public abstract class RocksMachine<C, Q, R>
   public final byte[] query(byte[] question) throws Exception {
     commits.lock.lock();
     try {
-      database.requireUsable();
+      requireWholeInstance();
       byte[] answer = typed.query(question);
       database.requireUsable(); // The query may have caught a failure of the disk.
       commits.onAnswered();
@@ -481,7 +490,7 @@ public abstract class RocksMachine<C, Q, R>
     commits.lock.lock();
     Transaction state = new Transaction(database);
     try {
-      database.requireUsable();
+      requireWholeInstance();
       T result = reader.apply(state);
       database.requireUsable(); // The subclass may have caught a failure of the disk.
       return result;
