@@ -334,7 +334,7 @@ class HealingTest {
       assertEquals("", server.ask("has", "wrong"));
       server.await("skywalker", "dispute " + group, "0 No different digests.*");
     }
-    // Rule H9: a restarted right server also fetches the state, unless it has a new digest.
+    // Rule H10: the other right server fetches the state too.
     wrong.forEach(server -> assertTrue(Files.exists(server.ofGroup("suspect/manifest"))));
     assertFalse(Files.exists(named.ofGroup("suspect/manifest")));
   }

@@ -35,7 +35,7 @@ final class DisputesProbeTest {
 
   @TempDir Path directory;
 
-  /** Adds the id of its node for each command, and throws at an empty one. */
+  /** Adds a step for each command, and throws at an empty one. */
   private static final class Diverging implements StateMachine {
     private final int step;
     private int sum;
@@ -70,7 +70,7 @@ final class DisputesProbeTest {
             .group(
                 GroupOptions.builder(GROUP)
                     .foundingMembers(members)
-                    .machine(new Diverging(self.nodeId()))
+                    .machine(new Diverging(self.nodeId() == 3 ? 2 : 1))
                     .digestInstances(1)
                     .build())
             .build());
@@ -97,12 +97,15 @@ final class DisputesProbeTest {
     List<Member> members =
         List.of(
             new Member(1, "127.0.0.1", FreePorts.find()),
-            new Member(2, "127.0.0.1", FreePorts.find()));
+            new Member(2, "127.0.0.1", FreePorts.find()),
+            new Member(3, "127.0.0.1", FreePorts.find()));
     try (Node first = start(members.get(0), members);
         Node second = start(members.get(1), members);
+        Node third = start(members.get(2), members);
         AdminServer server = AdminServer.start(first, 0)) {
       first.ready().get(60, TimeUnit.SECONDS);
       second.ready().get(60, TimeUnit.SECONDS);
+      third.ready().get(60, TimeUnit.SECONDS);
       assertEquals("0", disputes(server));
 
       Await.seconds(60)
