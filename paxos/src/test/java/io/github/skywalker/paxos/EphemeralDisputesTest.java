@@ -378,6 +378,10 @@ final class EphemeralDisputesTest {
   @Test
   void theHealthAdvisesNoRestoreWhileTheMembersFetchTheStateOfAFollower() throws IOException {
     HookedWorld world = followInDispute();
+    lab.tripling.add(3); // A member with an equal checkpoint would need no transfer.
+    lab.write("x", 1);
+    Wait.seconds(30).until(() -> lab.report(3).appliedUpTo() == lab.report(1).chosenUpTo());
+    lab.tripling.clear();
     world.loses = message -> message.getGroup() == lab.group && message.hasPiece();
     assertEquals(Status.OK, lab.resolve(0, 3).status());
     List.of(0, 1, 2).forEach(place -> lab.await(place, State.REBUILDING));
@@ -385,7 +389,7 @@ final class EphemeralDisputesTest {
     awaitHealth(lab.cluster.node(1), Remedy.AWAIT_NAMED_STATE.advice);
     world.loses = message -> false;
     lab.await(1, State.SERVING);
-    assertEquals(11, lab.read(1));
+    assertEquals(14, lab.read(1));
   }
 
   /** Its machines never reach the present, so its last checkpoint is all that it can pass on. */
