@@ -3,12 +3,14 @@ package io.github.skywalker.paxos;
 import static io.github.skywalker.api.RepairCause.DIFFERENT_STATE;
 import static io.github.skywalker.paxos.TestCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import com.google.protobuf.ByteString;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.NodeObserver;
@@ -17,6 +19,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
+import io.github.skywalker.proto.Envelope;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,7 +105,7 @@ final class StateComparisonTest {
     }
   }
 
-  /** Digests with another round cause a survey, whose answers may cause writes. Rule Q3. */
+  /** Different digests begin a dispute, which must be stored. Rule Q3. */
   @Test
   void digestsAreDroppedWhileTooManyBytesWaitForTheLog() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, 3).withStableMasters()) {
@@ -111,22 +114,9 @@ final class StateComparisonTest {
         start(cluster, node, new SecondMachine());
       }
       cluster.awaitFinalized();
-      HookedWorld slow = cluster.world(cluster.master() == 3 ? 2 : 3);
-      cluster.world(1).alters =
-          message ->
-              message.hasStateDigests()
-                  ? message.toBuilder()
-                      .setStateDigests(message.getStateDigests().toBuilder().setRound(1))
-                      .build()
-                  : message;
-      AtomicInteger questions = new AtomicInteger();
-      slow.alters =
-          message -> {
-            questions.addAndGet(message.hasMachinesAsked() ? 1 : 0);
-            return message;
-          };
+      int slowNode = cluster.master() == 3 ? 2 : 3;
+      HookedWorld slow = cluster.world(slowNode);
       propose(cluster, 10);
-      Wait.seconds(5).until(() -> questions.get() > 0);
       SlowLoops loops = new SlowLoops();
       loops.take(slow, "-log");
       try {
@@ -136,16 +126,33 @@ final class StateComparisonTest {
           assertEquals(Status.OK, result.join().status());
         }
         VirtualBed.pass(Duration.ofSeconds(5));
-        questions.set(0);
+        cluster.world(1).alters = StateComparisonTest::withOtherDigests;
 
-        propose(cluster, 20);
-        VirtualBed.pass(Duration.ofSeconds(1));
+        propose(cluster, 10);
+        Wait.seconds(10).until(() -> isInDispute(cluster, 5 - slowNode));
+        VirtualBed.pass(Duration.ofSeconds(5));
 
-        assertEquals(0, questions.get());
+        assertFalse(isInDispute(cluster, slowNode));
       } finally {
         loops.giveBack(slow);
       }
+      Wait.seconds(30).until(() -> isInDispute(cluster, slowNode));
     }
+  }
+
+  private static Envelope withOtherDigests(Envelope message) {
+    Envelope.Builder altered = message.toBuilder();
+    if (message.hasStateDigests()) {
+      altered
+          .getStateDigestsBuilder()
+          .getMachinesBuilderList()
+          .forEach(each -> each.setDigest(ByteString.copyFromUtf8("another digest")));
+    }
+    return altered.build();
+  }
+
+  private static boolean isInDispute(TestCluster cluster, int node) {
+    return LocalReplica.of(cluster.node(node), 0).report().dispute().isPresent();
   }
 
   @Test

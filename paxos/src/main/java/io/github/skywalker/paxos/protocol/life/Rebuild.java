@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.protocol.life;
 
-import com.google.common.primitives.Longs;
 import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.machine.Skip;
@@ -276,7 +275,7 @@ final class Rebuild {
     requests = 0;
     // Only a decision takes a replica back. Otherwise the state has all that it has executed.
     boolean goesBack = decision != null && decision.isInLog();
-    wanted = Longs.max(1, now.heldUpTo(), goesBack ? 0 : now.chosenUpTo());
+    wanted = Math.max(Math.max(1, now.heldUpTo()), goesBack ? 0 : now.chosenUpTo());
     for (Skip skip : skips.all()) {
       // An earlier checkpoint may contain the skipped command. Rule K5.
       wanted = Math.max(wanted, skip.decidedAt());
