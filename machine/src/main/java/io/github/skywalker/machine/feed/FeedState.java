@@ -8,6 +8,7 @@ import io.github.skywalker.api.FeedStatus;
 import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.proto.Claim;
 import io.github.skywalker.proto.ConsumerPosition;
+import io.github.skywalker.proto.DeferredMessage;
 import io.github.skywalker.proto.EventPosition;
 import io.github.skywalker.proto.FeedImage;
 import io.github.skywalker.proto.FeedStep;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -143,6 +145,15 @@ public final class FeedState {
     return tables.sent.unanswered();
   }
 
+  /** Returns the target of a message that is deferred or has no reply. Rule O17. */
+  public Optional<String> owedTarget() {
+    // The deferred messages are read first, because they move to the queues.
+    return split().state().getDeferredList().stream()
+        .map(DeferredMessage::getShards)
+        .findFirst()
+        .or(() -> unanswered().keySet().stream().findFirst());
+  }
+
   /** The messages to other groups. */
   public SentTable sent() {
     return own().sent;
@@ -204,7 +215,7 @@ public final class FeedState {
       return;
     }
     boolean hasEvents = own.effects.hasEvents();
-    boolean hasMessages = own.effects.hasMessages();
+    boolean hasMessages = deferOrRelease(instance) || own.effects.hasMessages();
     // First, so that a large value stays complete.
     own.events.trim(options, millis, this::heldPositions);
     own.effects.moveTo(own.events, instance, millis, options);
@@ -252,6 +263,30 @@ public final class FeedState {
       tables.split = split().at(millis);
     }
     return split();
+  }
+
+  /**
+   * Defers the messages of a value in a hold. If that is impossible, or the hold is over, the
+   * deferred ones join their queues before those of the value. Returns whether any has.
+   */
+  private boolean deferOrRelease(long instance) throws IOException {
+    Tables own = own();
+    ShardSplit split = own.split;
+    if (split.isHeld()) {
+      List<DeferredMessage> messages =
+          own.effects.asDeferred(split.roomForDeferred()).filter(split::mayDefer).orElse(null);
+      if (messages != null) {
+        own.effects.dropMessages();
+        own.split = messages.isEmpty() ? split : split.deferring(messages);
+        return false;
+      }
+    }
+    if (split.state().getDeferredCount() == 0) {
+      return false;
+    }
+    own.sent.addDeferred(split.state().getDeferredList(), instance);
+    own.split = split.withoutDeferred();
+    return true;
   }
 
   /** Seals the shard at the end of a value in a hold, if all its messages have replies. */

@@ -8,15 +8,18 @@ import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.LogFormat;
 import io.github.skywalker.api.MessageKeys;
 import io.github.skywalker.api.Shard;
+import io.github.skywalker.proto.DeferredMessage;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.RequiredVersion;
 import io.github.skywalker.storage.disk.SpillStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -175,6 +178,39 @@ final class PendingEffects implements Effects {
     return !messages.isEmpty() || !forwards.isEmpty();
   }
 
+  /** Returns the messages, in order for each target; empty if their size exceeds a limit. */
+  Optional<List<DeferredMessage>> asDeferred(long maxBytes) throws IOException {
+    if (messages.stream().mapToLong(Message::length).sum() > Math.max(0, maxBytes)) {
+      return Optional.empty();
+    }
+    Map<String, List<Message>> byTarget = new TreeMap<>();
+    for (Message message : messages) {
+      byTarget.computeIfAbsent(message.outbox.target, _ -> new ArrayList<>()).add(message);
+    }
+    List<DeferredMessage> all = new ArrayList<>();
+    for (List<Message> ofTarget : byTarget.values()) {
+      Outbox outbox = ofTarget.getFirst().outbox;
+      Iterator<Message> next = ofTarget.iterator();
+      outbox.commands.requireKept();
+      outbox.commands.visit(
+          0,
+          (_, queued) ->
+              all.add(
+                  DeferredMessage.newBuilder()
+                      .setShards(MessageRoutes.shardsOf(outbox.target))
+                      .setMessage(QueuedMessage.toProto(0, queued))
+                      .setRequiredVersion(next.next().requiredVersion)
+                      .build()));
+    }
+    return Optional.of(all);
+  }
+
+  /** Drops all messages, and keeps the events. */
+  void dropMessages() {
+    messages.forEach(dropped -> sent.release(dropped.outbox.target, dropped.length));
+    clearMessages();
+  }
+
   void moveTo(EventLog log, long instance, long millis, FeedOptions options) throws IOException {
     for (Outbox outbox : outboxes.values()) {
       outbox.commands.requireKept();
@@ -223,9 +259,13 @@ final class PendingEffects implements Effects {
   void clear() {
     executing = null;
     events.clear();
+    forwards.clear();
+    clearMessages();
+  }
+
+  private void clearMessages() {
     outboxes.values().forEach(outbox -> outbox.commands.release());
     outboxes.clear();
-    forwards.clear();
     looseBytes = 0;
     messages.clear();
     messages.trimToSize();

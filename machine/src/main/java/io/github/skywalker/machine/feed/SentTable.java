@@ -1,6 +1,7 @@
 package io.github.skywalker.machine.feed;
 
 import io.github.skywalker.api.MessageReply;
+import io.github.skywalker.proto.DeferredMessage;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageRange;
 import io.github.skywalker.proto.MessageResult;
@@ -172,6 +173,32 @@ public final class SentTable {
     target.waiting.takeAll(messages, instance);
   }
 
+  /** Adds messages that a hold has deferred, to the queues that their keys have now. Rule Z1. */
+  synchronized void addDeferred(List<DeferredMessage> messages, long instance) throws IOException {
+    Set<Target> changed = new LinkedHashSet<>();
+    for (DeferredMessage deferred : messages) {
+      String to = resolve(deferred.getShards(), deferred.getMessage().getKey().toByteArray());
+      changed.add(
+          append(
+              to,
+              instance,
+              QueuedMessage.of(deferred.getMessage()),
+              deferred.getRequiredVersion()));
+    }
+    for (Target row : changed) {
+      row.waiting.requireKept();
+    }
+  }
+
+  /** Adds a message that was accepted earlier, whatever the backlog is now. */
+  private Target append(String to, long label, byte[] queued, int requiredVersion) {
+    Target row = rowOf(to);
+    reserveAnyway(to, QueuedMessage.length(queued));
+    row.waiting.add(label, queued);
+    row.require(row.state.getAnswered() + row.waiting.size(), requiredVersion);
+    return row;
+  }
+
   private Target rowOf(String name) {
     return targets.computeIfAbsent(
         name, first -> new Target(SentMessages.newBuilder().setTarget(name), newQueue()));
@@ -232,13 +259,9 @@ public final class SentTable {
                 QueuedMessage.keys(queued)
                     .map(keys -> routes.resolve(via, keys.target()))
                     .orElse(from);
-            Target row = rowOf(to);
             release(from, QueuedMessage.length(queued));
-            reserveAnyway(to, QueuedMessage.length(queued));
-            row.waiting.add(to.equals(from) || !oldRows.contains(to) ? label : instance, queued);
-            row.require(
-                row.state.getAnswered() + row.waiting.size(), requiredVersion(before, ++number[0]));
-            changed.add(row);
+            long next = to.equals(from) || !oldRows.contains(to) ? label : instance;
+            changed.add(append(to, next, queued, requiredVersion(before, ++number[0])));
             return true;
           });
       for (Target row : changed) {

@@ -6,6 +6,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
+import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.messages.MessageCalls;
 import io.github.skywalker.paxos.runtime.NodeResources;
@@ -50,13 +51,14 @@ final class OwedMessages {
         SentBacklog.newBuilder()
             .setAppliedUpTo(group.applier().appliedUpTo())
             .setIsHalted(group.applier().isStopped() || group.life().view().isStopped());
-    group.applier().feed().unanswered().keySet().stream().findFirst().ifPresent(backlog::setTarget);
+    group.applier().feed().owedTarget().ifPresent(backlog::setTarget);
     return Optional.of(backlog.build());
   }
 
   /** Completes when the groups owe no message, and take no further ones. Fails after a timeout. */
   CompletableFuture<Void> settle(List<CatalogGroup> rows) {
-    List<CatalogGroup> senders = rows.stream().filter(this::maySend).toList();
+    // The children of a replaced shard send its deferred messages.
+    List<CatalogGroup> senders = rows.stream().filter(CatalogState::serves).filter(this::maySend).toList();
     return senders.isEmpty()
         ? CompletableFuture.completedFuture(null)
         : look(senders, resources.clock().nanos() + CatalogAccess.TIMEOUT.toNanos());

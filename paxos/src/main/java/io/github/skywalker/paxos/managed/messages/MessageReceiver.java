@@ -112,7 +112,7 @@ public record MessageReceiver(Group group) {
 
   private MessageAnswer readAwaited() {
     MessageAnswer.Builder answer = MessageAnswer.newBuilder();
-    group.applier().feed().unanswered().keySet().stream().findFirst().ifPresent(answer::setAwaited);
+    group.applier().feed().owedTarget().ifPresent(answer::setAwaited);
     return answer.build();
   }
 
