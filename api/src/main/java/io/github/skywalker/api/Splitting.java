@@ -6,6 +6,10 @@ import java.util.Optional;
  * The part of a machine that lets its shard be {@linkplain Catalog#splitShards split}. Both
  * children load the same checkpoint of their parent, and each must then drop the keys of the other
  * one. A machine with tables and a declared key has this part already.
+ *
+ * <p>Give each message its {@linkplain MessageKeys#sender sender key}. The child of that key then
+ * sends the messages that timers and replies add during the split. The split must wait for the
+ * reply to any other message.
  */
 public interface Splitting {
 

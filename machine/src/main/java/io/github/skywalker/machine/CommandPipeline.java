@@ -150,7 +150,10 @@ public final class CommandPipeline {
     return sessions.size();
   }
 
-  /** Returns when an idle group needs a value: for {@link WakeUps}, for deferred messages, or to end its sessions. */
+  /**
+   * Returns when an idle group needs a value: for {@link WakeUps}, for deferred messages, or to end
+   * its sessions.
+   */
   long wakeUpAt() {
     long timers = feed.state.split().isSealed() ? Long.MAX_VALUE : wakeUps.wakeUpAt();
     return Math.min(Math.min(timers, feed.state.split().wakeUpAt()), sessions.allExpireAt());

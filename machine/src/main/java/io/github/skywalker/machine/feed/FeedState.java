@@ -289,9 +289,12 @@ public final class FeedState {
     return true;
   }
 
-  /** Seals the shard at the end of a value in a hold, if all its messages have replies. */
+  /**
+   * Seals the shard at the end of a value in a hold, if all its queues are empty. A shard that is
+   * being deleted stays whole, because its children would take messages again. Rule O17.
+   */
   public void sealIfSettled(long instance, long timestamp, byte[] versions) {
-    if (unanswered().isEmpty()) {
+    if (unanswered().isEmpty() && own().sealedMillis.isEmpty()) {
       own().split = split().sealed(instance, timestamp, versions, events().newest());
       host.onSealed();
     }

@@ -104,7 +104,8 @@ public record ShardSplit(SplitState state) {
 
   /**
    * Returns the feed with which a child begins: the events and consumers of its sealed parent, and
-   * the deferred messages of its keys. The result is the same for each checkpoint from the seal on. Rule Z6.
+   * the deferred messages of its keys. The result is the same for each checkpoint from the seal on.
+   * Rule Z6.
    *
    * @param history replaces the history of each consumer
    */

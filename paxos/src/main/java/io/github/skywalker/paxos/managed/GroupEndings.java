@@ -245,10 +245,7 @@ final class GroupEndings {
 
   private CompletableFuture<Void> deleteNow(
       String name, Meaning meaning, boolean dropsMessages, Set<Integer> stopped) {
-    List<CatalogGroup> rows =
-        meaning == Meaning.SHARDS
-            ? view.catalog().shardsOf(name).toList()
-            : view.catalog().groupOrShards(name);
+    List<CatalogGroup> rows = rowsOf(name, meaning);
     List<EndedGroup> deleted = unconfirmed.get(name);
     if (rows.isEmpty() && deleted != null) {
       return awaitDeletion(name, deleted, stopped);
@@ -268,13 +265,14 @@ final class GroupEndings {
         areShards
             ? CatalogCommand.newBuilder().setDeleteShards(name)
             : CatalogCommand.newBuilder().setDelete(name);
-    List<CatalogGroup> senders =
-        rows.stream()
-            .filter(row ->
-                !dropsMessages
-                    && (view.facts(row).hasMajority()
-                        || row.getMembersList().stream().noneMatch(stopped::contains)))
-            .toList();
+    Supplier<List<CatalogGroup>> senders =
+        () ->
+            rowsOf(name, meaning).stream()
+                .filter(row ->
+                    !dropsMessages
+                        && (view.facts(row).hasMajority()
+                            || row.getMembersList().stream().noneMatch(stopped::contains)))
+                .toList();
     return forAll(rows, row -> requireReachable(row, stopped))
         .thenCompose(reachable -> owed.settle(senders))
         .thenCompose(settled -> access.submit(command))
@@ -283,6 +281,12 @@ final class GroupEndings {
                 name,
                 ended(name, rows, areShards ? done.getShardsList() : List.of(done.getGroup())),
                 stopped));
+  }
+
+  private List<CatalogGroup> rowsOf(String name, Meaning meaning) {
+    return meaning == Meaning.SHARDS
+        ? view.catalog().shardsOf(name).toList()
+        : view.catalog().groupOrShards(name);
   }
 
   /** A name like that of a shard does not prove that the group is one. Rule G28. */

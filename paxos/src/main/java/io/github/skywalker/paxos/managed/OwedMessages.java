@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,13 +56,13 @@ final class OwedMessages {
     return Optional.of(backlog.build());
   }
 
-  /** Completes when the groups owe no message, and take no further ones. Fails after a timeout. */
-  CompletableFuture<Void> settle(List<CatalogGroup> rows) {
-    // The children of a replaced shard send its deferred messages.
-    List<CatalogGroup> senders = rows.stream().filter(CatalogState::serves).filter(this::maySend).toList();
-    return senders.isEmpty()
-        ? CompletableFuture.completedFuture(null)
-        : look(senders, resources.clock().nanos() + CatalogAccess.TIMEOUT.toNanos());
+  /**
+   * Completes when the groups owe no message, and take no further ones. Fails after a timeout.
+   *
+   * @param groups is asked before each attempt, because a split may replace a shard meanwhile
+   */
+  CompletableFuture<Void> settle(Supplier<List<CatalogGroup>> groups) {
+    return look(groups, resources.clock().nanos() + CatalogAccess.TIMEOUT.toNanos());
   }
 
   private boolean maySend(CatalogGroup row) {
@@ -69,12 +70,32 @@ final class OwedMessages {
     return own == null || own.isWitness() || backlogOf(own).isPresent();
   }
 
+  /** A new child looks like a group without a majority, but may have deferred messages. */
+  private boolean isBeginning(CatalogGroup row) {
+    return row.getAncestorsCount() > 0
+        && view.catalog().group(row.getAncestorsList().getLast().getId()) != null
+        && view.leader(row) == 0;
+  }
+
   /** The survey comes first, so that a deletion which is refused usually seals no group. */
-  private CompletableFuture<Void> look(List<CatalogGroup> rows, long deadline) {
+  private CompletableFuture<Void> look(Supplier<List<CatalogGroup>> groups, long deadline) {
+    // The children of a replaced shard send its deferred messages.
+    List<CatalogGroup> rows =
+        groups.get().stream().filter(CatalogState::serves).filter(this::maySend).toList();
+    if (rows.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    List<CatalogGroup> beginning = rows.stream().filter(this::isBeginning).toList();
     return surveys
         .of(rows)
         .thenCompose(seen ->
-            first(rows, row -> CompletableFuture.completedFuture(obstacle(row, seen)))
+            first(
+                    rows,
+                    row ->
+                        CompletableFuture.completedFuture(
+                            beginning.contains(row)
+                                ? Optional.of("does not serve yet after a split")
+                                : obstacle(row, seen)))
                 .thenCompose(known ->
                     known.isPresent()
                         ? CompletableFuture.completedFuture(known)
@@ -91,7 +112,7 @@ final class OwedMessages {
                         + ". Repeat the call later. To drop the messages that wait, call"
                         + " Catalog.forceDeleteGroup, or run: skywalker delete-group NAME --force");
               }
-              return pause().thenCompose(over -> look(rows, deadline));
+              return pause().thenCompose(over -> look(groups, deadline));
             },
             resources.loops().ofManagement());
   }

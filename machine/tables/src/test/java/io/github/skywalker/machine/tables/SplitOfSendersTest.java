@@ -2,6 +2,7 @@ package io.github.skywalker.machine.tables;
 
 import static io.github.skywalker.machine.tables.Shops.NAME;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.records.Command;
@@ -16,12 +17,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Splits of shards whose messages go on without any caller. Rule Z1. */
+/** Splits of shards whose messages go on without any caller. Rules Z1, O17. */
 @VirtualTime
 final class SplitOfSendersTest {
   private static final String MAIL = "mail";
@@ -62,7 +66,7 @@ final class SplitOfSendersTest {
       onVoidCommand(Stop.class, stop -> count(stop.key, "stopped"));
       onVoidCommand(Link.class, link -> requireNext(link.key, "received", link.number));
       onVoidCommand(Post.class, post -> letters.send(new Letter(post.key)));
-      onVoidCommand(Letter.class, _ -> {});
+      onVoidCommand(Letter.class, letter -> count(letter.key, "letters"));
       onQuery(Read.class, read -> counters.get(new Counter(read.key, read.counter)).orElse(0));
     }
 
@@ -170,18 +174,41 @@ final class SplitOfSendersTest {
 
     catalog.beginSplit(NAME, 2).join();
     Wait.seconds(1)
-        .until(
-            () -> {
-              int before = read("a", "replied");
-              VirtualBed.pass(Duration.ofMillis(100));
-              return read("a", "replied") == before;
-            });
+        .until(() -> {
+          int before = read("a", "replied");
+          VirtualBed.pass(Duration.ofMillis(100));
+          return read("a", "replied") == before;
+        });
     assertChainsGoOn();
     assertEachLinkHasArrivedOnce();
     assertEquals(1, catalog.shardsOf(NAME).size());
 
     shops.start(place, Chains::new);
     Wait.slowly(30, "the split").until(() -> catalog.shardsOf(NAME).size() == 2);
+  }
+
+  @Tag("extended")
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2, 5, 10, 15, 20})
+  void aDeletionDuringASplitDropsNoMessage(int millis) throws IOException {
+    start();
+    shops.cluster.node(1).shards(MAIL).create(NAME, 1, 3).join();
+    chains.call(new Post("a")).join();
+    AtomicInteger acknowledged = new AtomicInteger(1);
+
+    catalog.beginSplit(NAME, 2).join();
+    VirtualBed.pass(Duration.ofMillis(millis));
+    CompletableFuture<Void> deleted = catalog.deleteShards(NAME);
+    for (int i = 0; i < 100 && !deleted.isDone(); i++) {
+      var _ = chains.call(new Post("a")).thenRun(acknowledged::incrementAndGet);
+      VirtualBed.pass(Duration.ofMillis(1));
+    }
+    deleted.join();
+
+    VirtualBed.pass(Duration.ofSeconds(1));
+    ServiceShards mail = SERVICE.on(shops.cluster.node(1).shards(MAIL));
+    int letters = mail.query(new Read("a", "letters")).join();
+    assertTrue(letters >= acknowledged.get(), letters + " of " + acknowledged + " have arrived");
   }
 
   private int placeOf(int group) {

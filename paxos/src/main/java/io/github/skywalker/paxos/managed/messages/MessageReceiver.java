@@ -111,6 +111,10 @@ public record MessageReceiver(Group group) {
   }
 
   private MessageAnswer readAwaited() {
+    if (group.applier().feed().split().isSealed()) {
+      // The caller must turn to the children, so the status is none that a router repeats.
+      throw new NodeException(Status.CONFLICT, "it is being split");
+    }
     MessageAnswer.Builder answer = MessageAnswer.newBuilder();
     group.applier().feed().owedTarget().ifPresent(answer::setAwaited);
     return answer.build();
