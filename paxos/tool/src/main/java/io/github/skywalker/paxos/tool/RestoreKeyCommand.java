@@ -100,16 +100,23 @@ final class RestoreKeyCommand extends DataCommand {
     RemoteKey target = other == null ? source : new RemoteKey(this, name, other);
     boolean isCopy = !Arrays.equals(source.bytes, target.bytes);
     Instant time = before != null ? before : BackupManifest.read(backup).began();
-    String origin =
-        (isCopy ? "the key " + key + " " : "")
-            + (before != null ? "before " : "in the backup of ")
-            + CommandText.time(time.toEpochMilli());
+    String when =
+        (before != null ? "before " : "in the backup of ") + CommandText.time(time.toEpochMilli());
+    String origin = (isCopy ? "the key " + key + " " : "") + when;
     Instant since = isCopy ? PastTime.ago(RECENT) : time;
     KeyRestore restore = new KeyRestore(target, since.toEpochMilli(), before != null && !isCopy);
     if (backup != null) {
       readBackup(backup, source, restore.plan);
     } else if (isCopy) {
       restore.copy(source, time.toEpochMilli());
+    }
+    if (isCopy && !restore.plan.hasRows()) { // A mistyped key must not erase the other one.
+      throw new IOException(
+          printable(
+              String.format(
+                  "The key %s has no rows or timers %s, so nothing was changed. Check its"
+                      + " spelling.",
+                  key, when)));
     }
     restore.preview();
 

@@ -63,6 +63,11 @@ final class RestorePlan {
     add(new Candidate(key, null, OF_TARGET));
   }
 
+  /** Returns whether the plan has anything but deletions. */
+  boolean hasRows() {
+    return candidates.values().stream().anyMatch(candidate -> candidate.value != null);
+  }
+
   /** Of two values with one rank, the first one stays. */
   private void add(Candidate next) {
     candidates.merge(next.key, next, (known, _) -> next.rank < known.rank ? next : known);

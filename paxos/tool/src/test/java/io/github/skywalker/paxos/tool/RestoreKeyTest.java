@@ -240,6 +240,13 @@ class RestoreKeyTest {
     assertEquals(saved, cluster.dump("kim-monday"));
     assertEquals(present, cluster.dump("kim"));
 
+    for (String origin : List.of("--before " + time, "--backup " + backup)) {
+      assertHas(
+          cluster.refusal(1, "restore-key office kimm -y --as copy " + origin),
+          "The key kimm has no rows or timers ");
+      assertEquals(saved, cluster.dump("copy"));
+    }
+
     assertHas(
         cluster.run("restore-key office kim -y --backup " + backup),
         "1 added, 0 changed, 1 deleted");
