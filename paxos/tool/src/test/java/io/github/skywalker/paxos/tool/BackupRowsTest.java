@@ -22,6 +22,7 @@ import io.github.skywalker.paxos.ManagedCluster;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.paxos.admin.AdminOptions;
 import io.github.skywalker.paxos.admin.AdminServer;
+import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -30,6 +31,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -124,6 +130,50 @@ class BackupRowsTest {
         expected.getLast().contains(Shard.of("shop", 2, "tenant-3").group()), expected::toString);
     assertEquals(
         expected, commands.stream().map(line -> result(line + " --backup " + backup)).toList());
+  }
+
+  @Test
+  void rowsThatOnlyTheLogOfABackupChangesAreNotShownWithoutANote() throws Exception {
+    Path backup = directory.resolve("monday");
+    List<String> tenants =
+        IntStream.range(0, DrawersCluster.SHARDS)
+            .mapToObj(shard ->
+                Stream.iterate("t", name -> name + "t")
+                    .filter(
+                        name -> Shard.of("office", DrawersCluster.SHARDS, name).index() == shard)
+                    .findFirst()
+                    .orElseThrow())
+            .toList();
+    AtomicInteger gifts = new AtomicInteger();
+    try (DrawersCluster cluster = new DrawersCluster(directory, 3)) {
+      // The guard runs after each checkpoint, so the later one has a gift that the earlier lacks.
+      Supplier<String> exchange =
+          () -> {
+            for (List<String> pair : List.of(tenants, tenants.reversed())) {
+              String gift = "gift-" + gifts.incrementAndGet();
+              cluster.call(new Drawers.Put(pair.getFirst(), gift, gift));
+              cluster.call(new Drawers.Give(pair.getFirst(), gift, pair.getLast()));
+              Await.seconds(30).until(() -> cluster.dump(pair.getLast()).contains(gift));
+            }
+            return "unchanged";
+          };
+      cluster.nodes.nodeOptions =
+          node ->
+              node.backupGuard(
+                  () -> CompletableFuture.supplyAsync(exchange, Thread::startVirtualThread));
+      cluster.found().run("backup --to " + backup);
+
+      for (String command : List.of("tables office", "rows office", "rows office --json")) {
+        String text = run(0, command + " --backup " + backup);
+        assertTrue(text.contains("later instances, which only a restore executes"), text);
+      }
+      String previews =
+          tenants.stream()
+              .map(tenant -> "restore-key office " + tenant + " --dry-run --backup " + backup)
+              .map(line -> cluster.attempt(null, line).errors())
+              .collect(Collectors.joining());
+      assertTrue(previews.contains("later instances"), previews);
+    }
   }
 
   /** Returns the output without the lines on the progress. */
