@@ -225,8 +225,8 @@ record GatewayCalls(Descriptions descriptions, CallerRights rights, boolean hasT
           Kind.INVALID,
           given.isPresent()
               ? "The body has the key of this request. Omit the parameter \"key\"."
-              : "Select the shard with the parameter \"key\", or add /all to ask all shards a"
-                  + " query.");
+              : "Select the shard with the parameter \"key\""
+                  + (action == Action.READ ? ", or add /all to ask all shards." : "."));
     }
     Shards shards = descriptions.shards(service);
     GroupHandle shard = shards.of(ownKey.orElseGet(() -> api.keyOf(given.orElseThrow())));

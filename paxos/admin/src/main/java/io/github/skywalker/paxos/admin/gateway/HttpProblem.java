@@ -23,8 +23,10 @@ final class HttpProblem extends RuntimeException {
 
   static final String MEDIA_TYPE = "application/problem+json";
 
-  /** The starts of the details with which nodes explain two causes of {@link Status#CONFLICT}. */
+  /** The starts of the details with which nodes explain some causes of {@link Status#CONFLICT}. */
   static final String DENIED = "the policy of the cluster does not allow ";
+
+  private static final String NO_FEEDS = "the node does not let clients use feeds";
 
   private static final String REUSED = "a different command was executed with this request id";
 
@@ -107,7 +109,11 @@ final class HttpProblem extends RuntimeException {
           hasCause(detail, REUSED)
               ? new HttpProblem(
                   Kind.KEY_REUSED, "Use a new key for each command, and repeat it unchanged.")
-              : new HttpProblem(hasCause(detail, DENIED) ? Kind.FORBIDDEN : Kind.FAILED, detail);
+              : new HttpProblem(
+                  hasCause(detail, DENIED) || hasCause(detail, NO_FEEDS)
+                      ? Kind.FORBIDDEN
+                      : Kind.FAILED,
+                  detail);
       case OK, NOT_MASTER, UNAVAILABLE, CANCELLED, NOT_CAUGHT_UP, TIMEOUT, HALTED, STOPPED ->
           new HttpProblem(Kind.UNAVAILABLE, detail);
     };

@@ -129,6 +129,25 @@ final class GatewayFaultsTest {
   }
 
   @Test
+  void nodesWithoutFeedsForClientsForbidPositionsAndStreams() throws Exception {
+    cluster.managedOptions =
+        managed -> managed.groupType(Bank.TYPE, group -> group.machine(Bank::new));
+    for (int place : List.of(0, 1, 2)) {
+      cluster.stop(place);
+      cluster.start(place).ready().join();
+    }
+    deposit(caller, "ann", "first");
+
+    HttpResponse<String> position = caller.post(BALANCE + "?position=true", "{'owner':'ann'}");
+    HttpResponse<String> withoutKey = caller.get("/shards/bank/events");
+
+    assertEquals(403, position.statusCode(), position.body());
+    assertEquals(403, caller.get("/shards/bank/events?key=ann").statusCode());
+    assertEquals(400, withoutKey.statusCode());
+    assertEquals(-1, withoutKey.body().indexOf("/all"), withoutKey.body());
+  }
+
+  @Test
   void callsAndEventsOutlastARestartOfEachNode() throws Exception {
     List<Disturbance> steps = new ArrayList<>();
     for (int place : List.of(0, 1, 2)) {
