@@ -139,7 +139,11 @@ function showTopRow(line, item, by, highest) {
   fill(longest, duration(item.longestMillis));
 }
 
+/** The key from the view "Load", until its field is edited. A field drops line breaks, and an empty one means no key. */
+let selectedKey = null;
+
 function openKey(name, key) {
+  selectedKey = key;
   for (const input of $("data-view").querySelectorAll("input")) input.value = "";
   $("data-name").value = name;
   $("data-key").value = key;
@@ -158,6 +162,8 @@ function dataParts() {
     found => names.replaceChildren(...found.names.map(each => new Option(each))),
     failure => tell(failure.message)));
   const key = named("Key, such as a tenant (optional)", "data-key");
+  selectedKey = null;
+  key.addEventListener("input", () => { selectedKey = null; });
   for (const field of [name, key]) field.addEventListener("input", () => forget(field === name ? ["tables", "rows", "history"] : ["rows", "history"]));
   const more = id => Object.assign(action("More", event => event.target.next()), { id, hidden: true });
   return [
@@ -184,8 +190,11 @@ function forget(parts) {
 }
 
 /** Returns the name, and the parameters whose inputs are not empty. */
-const entered = inputs => Object.fromEntries(
-  Object.entries({ name: "data-name", ...inputs }).map(([parameter, id]) => [parameter, $(id).value]).filter(([, value]) => value !== ""));
+const entered = inputs => ({
+  ...Object.fromEntries(
+    Object.entries({ name: "data-name", ...inputs }).map(([parameter, id]) => [parameter, $(id).value]).filter(([, value]) => value !== "")),
+  ...inputs.key && selectedKey !== null && { key: selectedKey },
+});
 
 /** Returns an answer for a part; nothing if it has failed, or if the part has other content by now. */
 async function askFor(part, parameters) {
@@ -251,7 +260,7 @@ const showRows = () => showPage("rows", entered({ key: "data-key", table: "rows-
   page => [page.shard && `The key is in ${page.shard}.`, page.note]);
 
 function showHistory() {
-  if ($("data-key").value === "") return report("history-note", ["Enter a key above."], true);
+  if ($("data-key").value === "" && selectedKey === null) return report("history-note", ["Enter a key above."], true);
   return showPage("history", entered({ key: "data-key", command: "history-command", contains: "history-contains" }), showCall,
     page => [page.earliest ? `The earliest time for restore-key is ${page.earliest}${page.mayBeEarlier ? ", or an earlier one" : ""}.` : `No node has a history of ${page.group}.`,
       ...page.missing.map(reason => `A node may have more: ${reason}`)]);

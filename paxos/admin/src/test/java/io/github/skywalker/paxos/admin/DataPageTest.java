@@ -14,6 +14,7 @@ import io.github.skywalker.machine.tables.Table;
 import io.github.skywalker.machine.tables.TableMachine;
 import io.github.skywalker.paxos.ManagedCluster;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -80,6 +81,7 @@ final class DataPageTest {
         awaitText("top-note", "No machine has served a request");
         findTheKey();
         readTheData();
+        selectKeysThatNoFieldCanHold();
         assertEquals(
             "0",
             browser.run("return document.querySelectorAll('.view :is(img, script, b)').length"));
@@ -139,6 +141,27 @@ final class DataPageTest {
     awaitText("rows", "{\"tenant\":\"tenant-1\",\"number\":0}");
     browser.await("$('data-names').textContent === 'bank'");
     takePictures("data");
+  }
+
+  private void selectKeysThatNoFieldCanHold() throws Exception {
+    for (String tenant : List.of("tenant-1\n", "")) {
+      bank.call(new Bank.Deposit(tenant, 77, 1)).join();
+      String json = new JsonPrimitive(tenant).toString();
+      String button =
+          "[...$('top-keys').querySelectorAll('button')].find(each => each.textContent === (%s || '\"\"'))"
+              .formatted(json);
+      browser.show("load");
+      browser.await(button + " !== undefined");
+      browser.run(button + ".click(); return ''");
+
+      awaitText("rows", "{\"tenant\":" + json + ",\"number\":77}");
+      awaitText("history", "\"number\":77");
+      assertEquals("1", browser.run("return $('rows').tBodies[0].rows.length"));
+    }
+    browser.run("$('data-key').focus(); return ''");
+    browser.type("tenant-2");
+    browser.run("$('rows-form').requestSubmit(); return ''");
+    awaitText("rows", "tenant-2");
   }
 
   private void takePictures(String name) throws Exception {
