@@ -8,6 +8,7 @@
   </appender>
 
   <logger name="io.netty" level="WARN"/>
+  <logger name="io.github.skywalker.audit" level="INFO"/>
   <root level="${LOG_LEVEL:-WARN}">
     <appender-ref ref="stderr"/>
   </root>
