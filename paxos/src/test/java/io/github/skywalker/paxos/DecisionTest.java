@@ -9,6 +9,7 @@ import io.github.skywalker.api.Address;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.GroupReport.State;
+import io.github.skywalker.api.HistoryPage;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Status;
@@ -105,6 +106,34 @@ final class DecisionTest {
       lab.start(1);
       awaitRepair(lab, 1);
       assertEquals(right, lab.read(1));
+    }
+  }
+
+  /** Returns the counts in the history of a place, the newest one first. */
+  private static List<String> notedCounts(FaultyCounters lab, int place) {
+    ClusterControl control = lab.cluster.node(place).control();
+    HistoryPage page =
+        control.readHistory(lab.group, FaultyCounters.COUNT, HistoryPage.Position.NEWEST, 0).join();
+    assertTrue(page.isLast());
+    return page.pieces().stream().map(piece -> new String(piece.bytes(), UTF_8)).toList();
+  }
+
+  @Test
+  void anOverruledReplicaForgetsTheHistoryOfItsState() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      lab.hasHistory = true;
+      outvoteThird(lab);
+      assertEquals("24", notedCounts(lab, 0).getFirst());
+      assertEquals(Status.OK, lab.resolve(2, 2).status());
+      awaitRepair(lab, 0);
+      lab.awaitCounts(12, 12, 12);
+      lab.write("x", 1);
+      lab.awaitCounts(13, 13, 13);
+
+      assertEquals(List.of("13"), notedCounts(lab, 0));
+      restartAndAwait(lab, 0);
+      assertEquals(List.of("13"), notedCounts(lab, 0));
+      assertEquals(13, notedCounts(lab, 2).size());
     }
   }
 

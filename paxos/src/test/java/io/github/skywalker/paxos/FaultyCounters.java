@@ -10,6 +10,7 @@ import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.HistorySource;
 import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.QueryMachine;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Three managed nodes, places for further ones, a client, and a group of counters with faults at
@@ -38,6 +40,8 @@ final class FaultyCounters implements AutoCloseable {
 
   /** A command at which all machines throw. */
   static final byte[] FATAL = "fatal".getBytes(UTF_8);
+
+  static final byte[] COUNT = {1};
 
   private static final int PLACES = 7;
 
@@ -65,6 +69,9 @@ final class FaultyCounters implements AutoCloseable {
   /** Whether the machines compute digests. A node that lags or is busy leaves them out. */
   boolean hasDigests = true;
 
+  /** Whether the machines note each count in the history, with the key {@link #COUNT}. */
+  boolean hasHistory;
+
   final ManagedCluster cluster;
   final VirtualClient client;
   final int group;
@@ -78,6 +85,7 @@ final class FaultyCounters implements AutoCloseable {
   private final class Counter implements QueryMachine, StreamCheckpoint {
     private final int place;
     private long count;
+    private HistorySource.@Nullable Notes notes;
 
     Counter(int place) {
       this.place = place;
@@ -91,7 +99,16 @@ final class FaultyCounters implements AutoCloseable {
           || (throwing.contains(place) && ManagedCluster.text(value).equals("bad"))) {
         throw new IllegalStateException("a bug");
       }
+      if (notes != null) {
+        byte[] note = query(value);
+        notes.append(COUNT, note, note.length);
+      }
       return null;
+    }
+
+    @Override
+    public Optional<HistorySource> historySource() {
+      return hasHistory ? Optional.of(next -> notes = next) : Optional.empty();
     }
 
     @Override

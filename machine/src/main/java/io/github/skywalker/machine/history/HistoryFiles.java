@@ -136,6 +136,22 @@ public final class HistoryFiles {
     }
   }
 
+  /**
+   * Durably hides the present records of a group from all readers, because a faulty state may have
+   * made them. Thread: one that may block.
+   */
+  public void forget(long keptMillis, int group) throws IOException {
+    synchronized (directory) {
+      write();
+      if (directory.atMost(Long.MAX_VALUE) == null) {
+        return;
+      }
+      directory.write(keptMillis, HistoryRecord.voiding(group), clock.wallMillis());
+    }
+    directory.sync();
+    trimLater(0);
+  }
+
   private void sync() {
     synchronized (directory) {
       isSyncDue = false;
@@ -189,6 +205,9 @@ public final class HistoryFiles {
       }
       for (HistoryRecord record : recordsOf(segment).reversed()) {
         if (segment.number < from.file() || record.offset() < from.offset()) {
+          if (record.voidsEarlier(group)) {
+            return scan.end(0, 0, false);
+          }
           scan.take(record);
           if (scan.isComplete() || scan.isFull()) {
             return scan.end(segment.number, record.offset(), true);

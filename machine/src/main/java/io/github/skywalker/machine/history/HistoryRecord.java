@@ -26,6 +26,20 @@ record HistoryRecord(ByteBuffer file, int offset) {
   /** The lengths of the key and the content of a note. */
   static final int NOTE_BYTES = Character.BYTES + Integer.BYTES;
 
+  /** Stands for the instance in a record that voids the earlier ones of its group. */
+  private static final long VOIDING = 0;
+
+  /** Returns a record that voids the earlier ones of a group. */
+  static ByteBuffer voiding(int group) {
+    ByteBuffer record = ByteBuffer.allocate(HEADER_BYTES).position(HEADER_BYTES);
+    seal(record, group, VOIDING, 0, 0, 0, true);
+    return record.flip();
+  }
+
+  boolean voidsEarlier(int group) {
+    return group() == group && instance() == VOIDING;
+  }
+
   /** Fills in the header before the notes in a buffer, which end at its position. */
   static void seal(
       ByteBuffer record,

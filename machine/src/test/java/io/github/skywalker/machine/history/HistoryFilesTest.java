@@ -142,6 +142,23 @@ class HistoryFilesTest {
   }
 
   @Test
+  void aGroupForgetsOnlyItsOwnEarlierRecords() throws IOException {
+    files.forget(DAY, 1);
+    assertFalse(Files.exists(data.resolve("history")));
+    execute(1, 1, 4, "wrong");
+    execute(2, 1, 1, "other");
+
+    files.forget(DAY, 1);
+    open();
+
+    assertEquals(List.of(), texts(1, Position.NEWEST, 0));
+    execute(1, 4, 5, "right");
+    assertEquals(List.of("right5", "right4"), texts(1, Position.NEWEST, 0));
+    assertEquals(List.of(), texts(1, Position.at(3), 0));
+    assertEquals(List.of("other1"), texts(2, Position.NEWEST, 0));
+  }
+
+  @Test
   void instancesThatAStartExecutesAgainAreReadOnce() throws IOException {
     execute(1, 1, 4, "first");
     var _ = begin(DAY, 1, 5, new byte[300_000]); // The process dies in this instance.

@@ -10,6 +10,7 @@ import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.CommandPipeline;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.Skips;
+import io.github.skywalker.machine.history.HistoryFiles;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointLoader;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
@@ -176,6 +177,10 @@ public final class RebuildSteps {
                   "The checkpoint %d is adopted, but the newest one is %d",
                   instance,
                   kept.newest());
+              HistoryFiles history = services.resources().storage().history();
+              if (history != null) { // A restore of a key must not take rows of the former state.
+                history.forget(options.historyTime().toMillis(), group);
+              }
               kept.markers().noteLoading(instance);
               kept.markers().noteUnreadable(UnreadableCheckpoints.NONE);
               kept.keep(0, each -> each == instance || each >= effect.keptFrom());
