@@ -165,6 +165,18 @@ class HardRestoresTest {
   }
 
   @Test
+  void aNodeWithoutAMajoritySaysThatItsHistoryMayLackTheNewestCommands() throws IOException {
+    cluster.found().call(new Put("ann", "a", "first"));
+    assertEquals("", cluster.attempt(null, "history office ann").errors());
+    cluster.stop(1);
+    cluster.stop(2);
+
+    DrawersCluster.Run run = cluster.attempt(null, "history office ann");
+
+    assertTrue(run.errors().contains("the newest commands may be missing"), run::toString);
+  }
+
+  @Test
   void readersSeeAllOrNothingWhileOtherKeysServe() throws IOException {
     useRocksDb(3);
     cluster.found();

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Returns a page of the calls of a key, the newest one first, and the earliest time to which it can
@@ -78,6 +79,9 @@ final class HistoryOperation implements DataOperation {
     private final JsonArray rows = new JsonArray();
     private long characters;
 
+    /** Why the first node may lack the newest calls; empty if it has them. */
+    private final Optional<String> doubt;
+
     /** Whether the page has all its rows. */
     private boolean isDone;
 
@@ -99,7 +103,9 @@ final class HistoryOperation implements DataOperation {
       this.passed = after.map(it -> Integer.valueOf(it.group(2))).orElse(0);
       this.place = KeyPlace.of(door, given);
       this.schema = place.schema();
-      byte[] key = Note.callsOf(Keys.bytesOf(place.types(), given.text("key")));
+      byte[] bytes = Keys.bytesOf(place.types(), given.text("key"));
+      this.doubt = after.isPresent() ? Optional.empty() : catchUp(door, place, bytes);
+      byte[] key = Note.callsOf(bytes);
       this.walk =
           new HistoryWalk(
               (node, request) -> ask(door, node, request),
@@ -133,7 +139,8 @@ final class HistoryOperation implements DataOperation {
           .ifPresent(millis -> answer.addProperty("earliest", CommandText.time(millis)));
       answer.addProperty("mayBeEarlier", !walk.hasEnded());
       answer.add("rows", rows);
-      answer.add("missing", Json.array(walk.failures()));
+      answer.add(
+          "missing", Json.array(Stream.concat(doubt.stream(), walk.failures().stream()).toList()));
       if (!next.isEmpty()) {
         answer.addProperty("next", next);
       }
@@ -205,6 +212,24 @@ final class HistoryOperation implements DataOperation {
       } catch (IOException otherTypes) {
         return Optional.empty();
       }
+    }
+  }
+
+  /**
+   * Lets the first node of a walk execute all acknowledged commands, by a linearizable read of no
+   * rows. Returns the reason if that fails.
+   */
+  private static Optional<String> catchUp(Node door, KeyPlace place, byte[] key) {
+    try {
+      var _ =
+          UndoExtension.ask(
+              door,
+              place.nodes().getFirst(),
+              place.holders().getFirst().group(),
+              new Restore.Compare(key, List.of()));
+      return Optional.empty();
+    } catch (CompletionException failed) {
+      return Optional.of("the newest commands may be missing. " + Request.reason(failed));
     }
   }
 
