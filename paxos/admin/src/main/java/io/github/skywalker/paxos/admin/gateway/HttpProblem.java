@@ -54,7 +54,9 @@ final class HttpProblem extends RuntimeException {
     OUTCOME_UNKNOWN(504, "It is unknown whether the command was executed"),
     DISKS_FULL(507, "The disks of the group are full");
 
+    @SuppressWarnings("ImmutableEnumChecker") // A status never changes.
     final HttpResponseStatus status;
+
     final String title;
 
     Kind(int status, String title) {

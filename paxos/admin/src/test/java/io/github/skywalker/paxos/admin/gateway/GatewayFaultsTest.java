@@ -13,6 +13,7 @@ import io.github.skywalker.client.Client;
 import io.github.skywalker.paxos.ManagedCluster;
 import io.github.skywalker.paxos.admin.gateway.HttpCaller.Events;
 import io.github.skywalker.util.Await;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -240,7 +241,7 @@ final class GatewayFaultsTest {
     List<Socket> sockets = new ArrayList<>();
     try {
       for (int i = 0; i < 64; i++) {
-        sockets.add(new Socket("127.0.0.1", caller.port()));
+        sockets.add(new Socket(InetAddress.ofLiteral("127.0.0.1"), caller.port()));
         sockets.getLast().getOutputStream().write(unfinished.getBytes(UTF_8));
       }
       Await.seconds(30).until(() -> caller.post(BALANCE, query).statusCode() == 429);
