@@ -190,6 +190,7 @@ public final class Applier {
           null);
     }
     if (stopped) {
+      noteProposal(instance, callers);
       reportLost(callers);
       return;
     }
@@ -298,7 +299,16 @@ public final class Applier {
       return failure;
     }
     pipeline.thrown().add(instance, failed.thrownAt(), failure.problem());
-    return failure.as(new MachineFailure.First(isUndone, canRenew, callers.lastSubmittedNanos()));
+    noteProposal(instance, callers);
+    return failure.as(
+        new MachineFailure.First(isUndone, canRenew, pipeline.thrown().unexecutedAt(instance)));
+  }
+
+  /** Keeps the time of a proposal, because new machines may throw at it without its callers. */
+  void noteProposal(long instance, Callers callers) {
+    callers
+        .lastSubmittedNanos()
+        .ifPresent(nanos -> pipeline.thrown().noteProposal(instance, nanos));
   }
 
   /**

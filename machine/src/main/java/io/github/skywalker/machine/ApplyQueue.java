@@ -397,7 +397,12 @@ public final class ApplyQueue {
       return () -> applier.lose(waiting.callers());
     }
     if (current.isCovered()) {
-      return () -> applier.covered(waiting);
+      return () -> {
+        if (applier.isStopped()) {
+          applier.noteProposal(instance, waiting.callers());
+        }
+        applier.covered(waiting);
+      };
     }
     return () -> apply(current, instance, waiting);
   }
@@ -427,6 +432,7 @@ public final class ApplyQueue {
   /** Returns the size of the value in bytes. */
   private int readAndApply(BuiltInState state, long instance, Callers callers) throws IOException {
     if (applier.isStopped()) {
+      applier.noteProposal(instance, callers);
       applier.reportLost(callers);
       return 0;
     }

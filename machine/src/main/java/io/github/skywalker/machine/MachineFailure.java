@@ -32,7 +32,8 @@ public record MachineFailure(
    * @param isUndone whether the machines have undone the command, and wait in the middle of its
    *     value. They stay there until {@link Applier#resume} or {@link Applier#stop}.
    * @param canRenew whether the node can create new machines
-   * @param proposedNanos a time before the value existed; empty if no caller on this node waits
+   * @param proposedNanos a time before this value or an earlier one existed; empty if this node
+   *     knows none
    */
   public record First(boolean isUndone, boolean canRenew, OptionalLong proposedNanos) {}
 

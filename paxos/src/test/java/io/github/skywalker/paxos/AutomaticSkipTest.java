@@ -77,6 +77,54 @@ final class AutomaticSkipTest {
     }
   }
 
+  /** The first skip replaces the machines, which ends the callers of the later commands. */
+  @Test
+  void severalCommandsOfOneValueAreSkipped() throws IOException {
+    skipAtOnce(4);
+  }
+
+  @Test
+  @Tag("extended")
+  void eachOfAHundredCallersGetsItsException() throws IOException {
+    skipAtOnce(100);
+  }
+
+  private void skipAtOnce(int commands) throws IOException {
+    try (FaultyCounters lab = FaultyCounters.skipping(directory)) {
+      lab.write("x", 1);
+
+      List<CompletableFuture<ProposeResult>> bad =
+          Stream.generate(() -> lab.client.group("g").propose(FaultyCounters.FATAL))
+              .limit(commands)
+              .toList();
+
+      lab.write("x", 1);
+      bad.forEach(call -> assertThrown(call.join()));
+      lab.awaitCounts(2, 2, 2);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void commandsOfAllNodesThatThrowOneAfterTheOtherAreSkipped() throws IOException {
+    try (FaultyCounters lab = FaultyCounters.skipping(directory)) {
+      lab.write("x", 1);
+      for (int round = 0; round < 12; round++) {
+        List<CompletableFuture<ProposeResult>> bad = new ArrayList<>();
+        List<CompletableFuture<ProposeResult>> good = new ArrayList<>();
+        for (int place : ALL) {
+          bad.add(lab.cluster.node(place).group("g").propose(FaultyCounters.FATAL));
+          good.add(lab.cluster.node(place).group("g").propose(bytes("x")));
+          VirtualBed.pass(Duration.ofNanos(100_000L * round * round));
+        }
+
+        good.forEach(call -> assertEquals(Status.OK, call.join().status(), call.join()::toString));
+        bad.forEach(call -> assertThrown(call.join()));
+      }
+      lab.awaitCounts(37, 37, 37);
+    }
+  }
+
   @Test
   @Tag("extended")
   void aCommandThatOneMemberHasExecutedIsNotSkipped() throws IOException {

@@ -55,7 +55,7 @@ final class AutomaticSkip {
   /**
    * Prepares the skip of the one command of a failure.
    *
-   * @param proposedNanos a time before the value of the command existed
+   * @param proposedNanos a time before the value of the command, or an earlier one, existed
    */
   AutomaticSkip(
       ReplicaParts parts, FailedCommands calls, MachineFailure failure, long proposedNanos) {
