@@ -100,6 +100,7 @@ class FeedTest {
                         group
                             .machine(machines.get())
                             .autoRaiseVersions(raisesVersions)
+                            .skipFailedCommands(false)
                             .keptInstances(0)
                             .maxElectionDelay(Duration.ofMillis(100)));
     cluster.startFirst(nodes);

@@ -220,7 +220,7 @@ public final class Operations {
             .takes(GROUP, ID)
             .refusesShards(
                 "each shard has its own members. \"prefer-zone\" moves the masters of all")
-            .shows((request, rows) -> Views.movedMaster(rows))
+            .shows((request, rows) -> Views.movedMaster(rows, request.text(ID)))
             .complains((request, rows) ->
                 Views.refusals(
                     rows,

@@ -142,8 +142,9 @@ final class Views {
     return rows.stream().allMatch(Operation::isOk) ? line + "\n" : "";
   }
 
-  static String movedMaster(List<Row> rows) {
-    String node = RowLabels.cell(rows.getFirst(), "node");
+  /** The answer of a node of 0.8.0 does not repeat the member that was asked for. */
+  static String movedMaster(List<Row> rows, String asked) {
+    String node = rows.getFirst().has("node") ? RowLabels.cell(rows.getFirst(), "node") : asked;
     String group = RowLabels.cell(rows.getFirst(), "group");
     String remark = rows.getFirst().text("detail");
     return remark.isEmpty()

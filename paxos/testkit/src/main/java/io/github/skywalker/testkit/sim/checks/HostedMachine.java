@@ -10,6 +10,7 @@ import io.github.skywalker.api.MachineScope;
 import io.github.skywalker.api.MachineTypes;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.RefusingMachine;
+import io.github.skywalker.api.Splitting;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.StateOwner;
@@ -143,6 +144,17 @@ public final class HostedMachine implements QueryMachine {
   public void onGroupName(String name) {
     states.groupName = name;
     machine.onGroupName(name);
+  }
+
+  @Override
+  public Optional<Splitting> splitting() {
+    return machine.splitting();
+  }
+
+  /** An exception fails the run, and {@link #executeEach} has not passed the earlier outputs on. */
+  @Override
+  public boolean hasUndoneFailure() {
+    return false;
   }
 
   @Override

@@ -50,7 +50,8 @@ class PairsTest {
 
     assertTrue(table.contains("ephemeral nodes + throwing releases is missing"));
     assertTrue(table.contains("wipes + surges: an ephemeral node never keeps its name"));
-    assertTrue(table.contains("older format + wrong decisions is missing"));
+    assertTrue(
+        table.contains("older format + wrong decisions: a decision needs the newest format"));
   }
 
   @Test
