@@ -11,7 +11,9 @@ module io.github.skywalker.machine.tables {
 
   exports io.github.skywalker.machine.tables;
   exports io.github.skywalker.machine.tables.undo to
-      io.github.skywalker.api.records,
       io.github.skywalker.paxos.admin,
       io.github.skywalker.paxos.tool;
+
+  opens io.github.skywalker.machine.tables.undo to
+      io.github.skywalker.api.records;
 }

@@ -8,6 +8,7 @@ module io.github.skywalker.paxos.admin {
   requires transitive micrometer.registry.prometheus;
   requires com.google.gson;
   requires io.github.skywalker.api.records;
+  requires io.github.skywalker.api.typed;
   requires io.github.skywalker.coordination;
   requires io.github.skywalker.machine.tables;
   requires io.netty.buffer;

@@ -11,6 +11,7 @@ module io.github.skywalker.testkit {
   requires io.github.skywalker.storage.disk;
   requires io.github.skywalker.util;
   requires static io.github.skywalker.api.records;
+  requires static io.github.skywalker.api.typed;
   requires static org.jspecify;
 
   exports io.github.skywalker.testkit;

@@ -8,6 +8,7 @@ module io.github.skywalker.paxos.tool {
   requires ch.qos.logback.core;
   requires com.google.gson;
   requires io.github.skywalker.api.records;
+  requires io.github.skywalker.client;
   requires io.github.skywalker.machine.tables;
   requires io.github.skywalker.storage;
   requires io.github.skywalker.storage.disk;

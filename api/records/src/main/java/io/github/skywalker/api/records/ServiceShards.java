@@ -72,7 +72,7 @@ public final class ServiceShards {
     throw new IllegalArgumentException(
         service.key().isEmpty()
             ? "The service has no key. Declare it with Service.withKey, or choose the shard with"
-                  + " of(key)"
+                + " of(key)"
             : request.getClass().getSimpleName()
                 + " has no key. Mark one of its fields with @Key, or pass it to each shard, as"
                 + " queryAll does");

@@ -34,6 +34,7 @@ record Endpoint(ServiceName service, Verb verb, String request, Map<String, List
     EVENTS(HttpMethod.GET, "key", "prefix", "after"),
     OPENAPI(HttpMethod.GET);
 
+    @SuppressWarnings("ImmutableEnumChecker") // Netty's constants do not change.
     final HttpMethod method;
 
     @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
