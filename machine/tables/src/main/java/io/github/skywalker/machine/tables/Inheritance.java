@@ -2,7 +2,6 @@ package io.github.skywalker.machine.tables;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.primitives.Bytes;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Splitting;
 import io.github.skywalker.api.records.ShardKey;
@@ -23,6 +22,9 @@ final class Inheritance implements Job {
    * It affects the state, so all releases must agree on it. A step shares its time with commands.
    */
   private static final int STEP_VISITS = 256;
+
+  /** After so many own entries in a row, a step jumps to the end of their key. */
+  private static final int VISITS_BEFORE_JUMP = 16;
 
   private static final byte[] END = {(byte) 0xFF};
 
@@ -109,14 +111,6 @@ final class Inheritance implements Job {
         && !shard.inherits(StoredKeys.keyOf(key), firstCount);
   }
 
-  /** Returns the start of the entries in one table that have the same key of shards as an entry. */
-  private byte[] prefixOf(byte[] key) {
-    ShardKey.Type type = declared.service().key().orElseThrow().type();
-    return Bytes.concat(
-        Arrays.copyOf(key, StoredKeys.startOfFields(key)),
-        StoredKeys.field(type, StoredKeys.keyOf(key)));
-  }
-
   /** Returns a store without the foreign entries. */
   Store hideIn(Store stored) {
     return mayHaveForeign ? new OwnEntries(stored) : stored;
@@ -144,7 +138,7 @@ final class Inheritance implements Job {
         if (!own.isEmpty() || page.isLast()) {
           return new Page(own, page.isLast());
         }
-        byte[] prefix = prefixOf(page.entries().getLast().key());
+        byte[] prefix = StoredKeys.prefixOf(page.entries().getLast().key());
         start = isDescending ? start : Layout.endOfPrefix(prefix);
         end = isDescending ? prefix : end;
       }
@@ -189,6 +183,12 @@ final class Inheritance implements Job {
         : Optional.empty();
   }
 
+  /** Nobody waits for this work, and all new shards of a node do it at the same time. */
+  @Override
+  public long pauseMillis() {
+    return 100;
+  }
+
   @Override
   public void step(Transaction hiding) {
     Store all = hiding.stored instanceof OwnEntries own ? own.all : hiding.stored;
@@ -198,6 +198,7 @@ final class Inheritance implements Job {
     byte[] cursor = before.cursor;
     long deleted = before.deleted;
     long bytes = 0;
+    int ownInRow = 0;
     for (int visits = 0;
         visits < STEP_VISITS && bytes < STEP_BYTES && !Arrays.equals(cursor, END); ) {
       Entry entry = rest.hasNext() ? rest.next() : null;
@@ -213,6 +214,11 @@ final class Inheritance implements Job {
         if (isForeign(entry.key())) {
           var _ = Forms.set(transaction, entry.key(), null);
           deleted++;
+          ownInRow = 0;
+        } else if (++ownInRow == VISITS_BEFORE_JUMP) {
+          ownInRow = 0;
+          cursor = Layout.endOfPrefix(StoredKeys.prefixOf(entry.key()));
+          rest = new Entries(all, cursor, END, false, VISITS_BEFORE_JUMP);
         }
       }
     }

@@ -27,6 +27,11 @@ interface Job {
     return false;
   }
 
+  /** Returns the time between two steps. It affects the state, so all releases must agree on it. */
+  default long pauseMillis() {
+    return 10;
+  }
+
   /** Does a bounded part of the work. The caller finishes the transaction. */
   void step(Transaction transaction);
 

@@ -13,9 +13,6 @@ import java.util.function.UnaryOperator;
  * the same two commands. A wake-up makes one step of each pending job. Thread: apply loop.
  */
 final class Jobs {
-  /** It affects the state, so all releases must agree on it. */
-  private static final long PAUSE_MILLIS = 10;
-
   private final List<Job> all;
 
   /** The progress of each job that has work. Thread: any. */
@@ -71,12 +68,15 @@ final class Jobs {
     }
     Optional<Job> alone =
         steps.read(stored -> all.stream().filter(job -> job.excludesOthers(stored)).findFirst());
+    long shortest = Long.MAX_VALUE;
     for (Job job : alone.map(List::of).orElse(all)) {
       if (steps.read(stored -> job.canStep(own.apply(stored), version, cause.format()))) {
+        shortest = Math.min(shortest, job.pauseMillis());
+        long pause = shortest;
         steps.change(stored -> {
           Transaction transaction = new Transaction(own.apply(stored), version, cause);
           job.step(transaction);
-          long next = time.toEpochMilli() + PAUSE_MILLIS;
+          long next = time.toEpochMilli() + pause;
           var _ = stored.replace(Layout.NEXT_STEP, Longs.toByteArray(next));
           transaction.finish();
         });

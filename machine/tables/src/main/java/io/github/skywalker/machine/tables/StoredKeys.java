@@ -6,6 +6,7 @@ import com.google.common.primitives.Bytes;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.records.Service;
 import io.github.skywalker.api.records.ShardKey;
+import java.util.Arrays;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -30,14 +31,23 @@ public final class StoredKeys {
   public static byte[] keyOf(byte[] stored) {
     int start = startOfFields(stored);
     checkArgument(start > 0 && start < stored.length, "The entry has no key");
-    ShardKey.Type type =
-        switch (stored[start]) {
-          case KeyField.TEXT -> ShardKey.Type.TEXT;
-          case KeyField.BYTES -> ShardKey.Type.BYTES;
-          case KeyField.ID -> ShardKey.Type.UUID;
-          default -> ShardKey.Type.INTEGER;
-        };
+    ShardKey.Type type = typeOf(stored[start]);
     return type.bytesOf(fieldOf(type).read(new KeyReader(stored, start)));
+  }
+
+  /** Returns the start of the entries in one table that have the same key of shards as an entry. */
+  static byte[] prefixOf(byte[] stored) {
+    int start = startOfFields(stored);
+    return Bytes.concat(Arrays.copyOf(stored, start), field(typeOf(stored[start]), keyOf(stored)));
+  }
+
+  private static ShardKey.Type typeOf(byte tag) {
+    return switch (tag) {
+      case KeyField.TEXT -> ShardKey.Type.TEXT;
+      case KeyField.BYTES -> ShardKey.Type.BYTES;
+      case KeyField.ID -> ShardKey.Type.UUID;
+      default -> ShardKey.Type.INTEGER;
+    };
   }
 
   /** Returns the first field of the rows and timers of a key, as it is stored. */
