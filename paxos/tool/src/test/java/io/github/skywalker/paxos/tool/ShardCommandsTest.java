@@ -124,7 +124,7 @@ class ShardCommandsTest {
     cluster.managedOptions =
         managed ->
             managed
-                .groupType("emitter", group -> group.machine(new Emitter()))
+                .groupType("emitter", group -> group.machine(new Emitter()).skipFailedCommands(false))
                 .groupType("notes", group -> group.machine(Notes::new))
                 .groupType(Coordination.TYPE, Coordination.groupType(Duration.ZERO));
     cluster.startFirst(3);
@@ -221,6 +221,8 @@ class ShardCommandsTest {
     expectAll("top accounts");
     expect(2, "tables accounts", "has no tables");
     expect(0, "rows accounts --key ann", Shard.of("accounts", 4, "ann").group());
+    expect(2, "history accounts ann", "has no history of keys");
+    expect(2, "restore-key accounts ann --before 1m --yes", "has no history of keys");
 
     group(SHARDS.get(2)).feed().commit("search", FeedPosition.START).join();
     expect(0, "feed accounts", "search");
@@ -244,6 +246,10 @@ class ShardCommandsTest {
       Await.slowly(30, "a leader").untilAsserted(() -> expect(0, "leaders locks", "w-1"));
     }
     expect(0, "delete-shards locks --yes", "");
+
+    expect(0, "create-shards lost emitter 2 3", "has 2 shards");
+    expect(0, "delete-lost-group lost " + one + " --yes", "is deleted");
+    expect(1, "checkpoint lost", "There is no group");
 
     expect(0, "set-replicas accounts 3", "is set to 3");
     expect(0, "prefer-zone accounts zone-1", "zone-1");
