@@ -187,7 +187,7 @@ public final class Layouts {
             .toList();
     boolean hasMajority =
         Majority.isReached(
-            (int) replicas.stream().filter(Layout.Replica::isVoting).count(), replicas.size());
+            replicas.stream().filter(Layout.Replica::isVoting).count(), replicas.size());
     long chosen = replicas.stream().mapToLong(Layout.Replica::chosenUpTo).max().orElse(0);
     CatalogMove move = group.getMove();
     long learned =

@@ -35,6 +35,7 @@ final class GatewayCommandTest {
   private static final String TOKEN = "the-token-of-the-gateway";
 
   /** Uses the generated client. The compiler checks it against the generated types. */
+  @SuppressWarnings("InlineFormatString") // The program is too long for the test that runs it.
   private static final String PROGRAM =
       """
       import { client } from "./bank/client.gen.js";

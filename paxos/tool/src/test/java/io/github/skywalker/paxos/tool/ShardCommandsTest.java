@@ -124,7 +124,8 @@ class ShardCommandsTest {
     cluster.managedOptions =
         managed ->
             managed
-                .groupType("emitter", group -> group.machine(new Emitter()).skipFailedCommands(false))
+                .groupType(
+                    "emitter", group -> group.machine(new Emitter()).skipFailedCommands(false))
                 .groupType("notes", group -> group.machine(Notes::new))
                 .groupType(Coordination.TYPE, Coordination.groupType(Duration.ZERO));
     cluster.startFirst(3);

@@ -89,7 +89,7 @@ final class EventStream {
             return true;
           }
 
-          /** An id without data moves the position from which a browser continues. */
+          // An id without data moves the position from which a browser continues.
           @Override
           public void onProgress(String name, FeedPosition position) throws InterruptedException {
             // The first call repeats a given position before the group has checked it.
