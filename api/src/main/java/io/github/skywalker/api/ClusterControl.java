@@ -267,8 +267,8 @@ public interface ClusterControl {
   /**
    * Reads the notes with one key from the {@linkplain GroupOptions#historyTime history} that this
    * node has of a group, backwards. The group may have left the node. Where this node has a gap,
-   * another one may continue. Programs use the commands {@code history} and {@code restore-key} of
-   * the tool instead.
+   * another one may continue. A replica that serves nothing in a {@link Dispute} refuses. Programs
+   * use the commands {@code history} and {@code restore-key} of the tool instead.
    *
    * @param from {@link HistoryPage.Position#at} an instance, or {@link HistoryPage#next}
    * @param sinceMillis the instances before this time of the group are not needed

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Address;
@@ -26,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
@@ -116,6 +118,21 @@ final class DecisionTest {
         control.readHistory(lab.group, FaultyCounters.COUNT, HistoryPage.Position.NEWEST, 0).join();
     assertTrue(page.isLast());
     return page.pieces().stream().map(piece -> new String(piece.bytes(), UTF_8)).toList();
+  }
+
+  @Test
+  void anOutvotedReplicaGivesNoHistoryUntilItsStateIsNamed() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      lab.hasHistory = true;
+      outvoteThird(lab);
+      CompletionException refusal =
+          assertThrows(CompletionException.class, () -> notedCounts(lab, 2));
+      assertTrue(refusal.getMessage().contains("is disputed"), refusal::toString);
+
+      assertEquals(Status.OK, lab.resolve(2, 2).status());
+      lab.await(2, State.SERVING);
+      assertEquals("12", notedCounts(lab, 2).getFirst());
+    }
   }
 
   @Test

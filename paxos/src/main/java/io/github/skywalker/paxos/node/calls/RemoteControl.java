@@ -41,6 +41,7 @@ import io.github.skywalker.paxos.node.NodeGroups;
 import io.github.skywalker.paxos.node.NodePeers;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Request;
+import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.MachineLife;
@@ -261,6 +262,11 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
   @Override
   public CompletableFuture<HistoryPage> readHistory(
       int group, byte[] key, HistoryPage.Position from, long sinceMillis) {
+    Group found = groups.getUnlessClosed(group);
+    LifeView life = found == null ? null : found.readOnly().life();
+    if (life != null && !life.offersState() && !life.isActive()) {
+      return failed("the state of this replica is disputed, so its history may be wrong");
+    }
     HistoryFiles files = history;
     return files == null || groups.isClosed()
         ? failed("the node is closed, or keeps its data in memory only")
