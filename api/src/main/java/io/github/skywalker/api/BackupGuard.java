@@ -5,6 +5,15 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Protects the backups of a service that moves data between its groups. A backup captures the
  * groups at different times, so data that moves in between could be missing, or present twice.
+ *
+ * <pre>{@code
+ * options.backupGuard(() -> readMoves().thenApply(moves -> { // a linearizable read
+ *   if (moves.inProgress()) {
+ *     throw new IllegalStateException("tenants are moving; try again later");
+ *   }
+ *   return "move " + moves.count();
+ * }));
+ * }</pre>
  */
 @FunctionalInterface
 public interface BackupGuard {

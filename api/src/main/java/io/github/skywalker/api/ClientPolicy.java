@@ -18,6 +18,25 @@ import java.util.function.BiPredicate;
  * ends with {@link Status#CONFLICT}. Calls on a {@link Node} are not checked. Messages between
  * groups need {@link #allowsMessage}.
  *
+ * <p>A mirror needs {@link Action#READ} and {@link Action#SUBSCRIBE}, and elections and locks also
+ * need {@link Action#WRITE}. In Spring Boot, set the policy in a {@code SkywalkerCustomizer}.
+ *
+ * <ul>
+ *   <li>If a right ends while a proposal is in progress, another node may have accepted it already.
+ *       It then ends with {@link Status#TIMEOUT}.
+ *   <li>A subscription that loses a right gets {@code REFUSED} in {@link FeedListener#onError},
+ *       which ends it by default. Return an empty result there to continue with the other groups.
+ *       When the right returns, a mirror loads that group again, and another subscriber gets the
+ *       events that it has missed.
+ *   <li>A relayed request is checked by the node that serves it, with the name of its client. So a
+ *       firewall does not keep a client from the groups of other nodes.
+ *   <li>A node without a policy serves no client with a name. From a node with a policy, it accepts
+ *       only the relayed requests of a client that has the empty name and all rights.
+ *   <li>The only quotas of a client are those for its waiting requests and its sessions. Clients
+ *       share {@link ManagedOptions#maxClients} and {@link ManagedOptions#clientsMayCreate}, and
+ *       the id of a new group tells a client how many groups were created.
+ * </ul>
+ *
  * <p>Thread: those of the node, several at a time. A call must not block.
  */
 @FunctionalInterface

@@ -310,6 +310,15 @@ public interface ClusterControl {
    * The nodes also follow the jump of their clocks in all other groups, but only this group is set
    * back.
    *
+   * <p>For 2 s after the call, proposals with new ids from {@link RequestId#create} may end with
+   * {@link Status#TIMEOUT}. They also do so when the dates come of the ids that the group has
+   * executed and forgotten while it was ahead. Calls without an id, and ids of callers, keep
+   * working.
+   *
+   * <p>A group that is at most a minute ahead needs no call. If one of three nodes is down and the
+   * other two clocks differ, the time continues from its last value or follows the earlier clock.
+   * If that one is wrong, set it, or start the third node.
+   *
    * @param group the id of the group
    * @return {@link Status#OK}, with the old and the new time in its detail. {@link
    *     Status#UNAVAILABLE} if the clock of this node does not agree with a majority of the
@@ -356,6 +365,9 @@ public interface ClusterControl {
    * <p>Each replica discards its machines, and builds their state from a checkpoint and the log. A
    * managed replica does that by itself. The nodes of a static group must be restarted. The call
    * can be repeated. Do not restart a node while it runs.
+   *
+   * <p>{@link GroupType#removed} must delete the files of a machine for that. A skipped command
+   * fails again if it is proposed again, also with the same request id.
    *
    * @param group the id of a group of which this node is a member
    * @param instance the {@link FailedCommand#instance}

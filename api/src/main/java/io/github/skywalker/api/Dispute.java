@@ -7,6 +7,11 @@ import java.util.List;
  * group. A majority can be wrong, so all replicas keep their states until {@link
  * ClusterControl#resolveDispute} names the right one.
  *
+ * <p>A restart can lose the right state, and so can an ephemeral node that closes, because it
+ * passes only its checkpoint on. While a group that waits at a command is also in dispute and lacks
+ * a member, a new node with a fixed name stays unready, and stops a rollout. Restart the members
+ * with their disks, or skip the command, and then end the dispute.
+ *
  * @param group the id of the group
  * @param instance the instance after which the states were compared
  * @param machineId the first machine whose digests differ; 0 if the digests are unknown

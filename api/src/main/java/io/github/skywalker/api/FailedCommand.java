@@ -7,6 +7,12 @@ import java.util.List;
  * The command at which a machine has failed on one node, and the state of the other replicas. See
  * {@link ClusterControl#failedCommand}.
  *
+ * <p>A command that a majority has executed cannot be skipped. If only some replicas wait, the
+ * others keep their logs for them. While the node of such a replica is down, the cluster moves no
+ * replica of the group. If it is lost for good, start an empty node at its address, or call {@link
+ * ClusterControl#resolveDispute} with a node that serves. The others keep no log for a node that
+ * stops right after the exception, or is ephemeral and down.
+ *
  * @param group the id of the group
  * @param instance the instance of the command
  * @param machineId the id of the machine

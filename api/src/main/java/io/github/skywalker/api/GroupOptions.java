@@ -221,6 +221,14 @@ public final class GroupOptions {
    * also in a new group. Until it has risen, the nodes can return to the previous release. It must
    * be the same on all nodes of one release.
    *
+   * <p>A version does not rise while a member is down, because that member may return with the
+   * former release. A new group begins in the lowest version of its members. If this option is
+   * false, it rises by itself only as far as another group of its type has been raised.
+   *
+   * <p>The cluster learns that the release of a node is too old for a group only when that node
+   * opens a replica of the type. So a move to such a node can begin, and is then cancelled. If only
+   * such nodes could take a replica, a drain waits.
+   *
    * <p>Default: true.
    */
   public boolean autoRaiseVersions() {
@@ -232,6 +240,23 @@ public final class GroupOptions {
    * Its caller then gets {@link Status#CONFLICT} with the exception, and the other commands are
    * executed. If this is false on any full member, or with {@link #followersPropose}, the group
    * waits at the command for a corrected machine or for {@link ClusterControl#skipCommand}.
+   *
+   * <p>The group also waits in these cases:
+   *
+   * <ul>
+   *   <li>A replica has executed the command. That includes a replay by a new release.
+   *   <li>A full member is down, or has restarted since the proposal. Or the members have changed
+   *       since then, or are in a {@link Dispute}.
+   *   <li>The call is a timer, a message or a reply, because an acknowledged command has caused it.
+   *   <li>The exception shows a lack of memory, files or permissions.
+   *   <li>The machines of a static group neither {@linkplain StateMachine#hasUndoneFailure undo the
+   *       command} nor come from a factory.
+   *   <li>The upgrade from 0.8.0 is not finalized.
+   * </ul>
+   *
+   * <p>A replica that waits votes and learns. It tries the command again with new machines, after
+   * pauses that grow from a second to a minute; a static group gets new machines only from a
+   * restart. The group can be moved and backed up, and a restored one waits at the same command.
    *
    * <p>Default: true.
    */
@@ -267,6 +292,9 @@ public final class GroupOptions {
    *
    * <p>To switch the option off again, keep each node stopped for one lease before it starts
    * without the option.
+   *
+   * <p>A node that has started takes part in a fast failover only after it has heard from each
+   * other member.
    *
    * <p>Default: false. Set it to true unless the application needs reads by lease, or relies on no
    * other node proposing while {@code isMaster} is true.
@@ -312,6 +340,10 @@ public final class GroupOptions {
    * The number of instances that may be open at once. An instance is open if a value was proposed
    * for it and none is chosen yet.
    *
+   * <p>Callers must have enough proposals in flight too: the rate times the time of one proposal.
+   * One node or client sends at most 16,384 proposals or 4 MiB to a managed group at once, and
+   * fewer if their outputs exceed 64 bytes: 4,096 with outputs of 256 bytes.
+   *
    * <p>Default: 32. The instances are spread over the measured round trip, so long links need no
    * other value, unless a group writes more than this many times {@link #maxValueBytes} in one
    * round trip.
@@ -343,6 +375,9 @@ public final class GroupOptions {
   /**
    * The number of proposals in this group that may wait for their result on this node. Further
    * proposals are refused with {@link Status#OVERLOADED}.
+   *
+   * <p>A static group refuses no proposal for overload before 8,192 wait on the node. With a slow
+   * machine, that is a long queue, which a lower number shortens.
    *
    * <p>Default: 65,536.
    */
@@ -391,6 +426,9 @@ public final class GroupOptions {
    * another one. It also limits read barriers and membership changes. If no majority answers, the
    * callback receives {@link Status#TIMEOUT} only after twice this time; {@link ProposeCallback}
    * states the exact limit.
+   *
+   * <p>If a single proposal takes longer than half a second, an overloaded managed group admits
+   * only a few at a time. Set the timeout to at least 40 times that latency.
    *
    * <p>Default: 10 s. Decrease it to report failures to clients sooner. Increase it if proposals
    * should survive longer failures.

@@ -12,6 +12,29 @@ import java.util.stream.Stream;
  * The groups that a node cannot serve, the reasons, and whether the node is at fault. See {@link
  * Node#health}.
  *
+ * <p>A node is not ready in these cases:
+ *
+ * <ul>
+ *   <li>It starts, lags, rebuilds a replica or refuses proposals. Or it is ephemeral, and closes.
+ *   <li>One of its groups has no master. Or one of its {@link ManagedOptions#requiredGroups} does
+ *       not exist or has no majority.
+ *   <li>It is new, and has not taken over the replicas of nodes that will not return. It also waits
+ *       while moves are paused, or a dispute can be decided: an ephemeral node always, and another
+ *       one for groups that lack a member. A group without a majority holds no node up.
+ *   <li>It is new and ephemeral, and has not executed one group of each type.
+ *   <li>The types of its release do not fit a group, or it still reads the rows with them.
+ *   <li>A replica has stopped or cannot be opened, while the group works on another member. After a
+ *       faulty release, that lasts even when the cluster has replaced the replica.
+ *   <li>A call of a machine, other than a query, has not returned for 10 s, while the machines of
+ *       another member work.
+ *   <li>A replica hangs or does not vote, so that its group cannot spare another member.
+ * </ul>
+ *
+ * <p>A dispute leaves a node ready, and so do consumers that lag and unanswered messages, because a
+ * restart would not help. A managed node also stays ready if a group is broken everywhere, has no
+ * master because its replicas on other running nodes have stopped, or waits for its import. So a
+ * release that throws on all nodes, or in a group with one replica, leaves them ready.
+ *
  * @param problems the reasons; empty if the node can serve all its groups
  * @param warnings problems that do not keep the node from being ready, each with its cause.
  *     Examples are a full disk, a damaged log, replicas whose states differ, failing checkpoints, a

@@ -5,6 +5,9 @@ import java.util.List;
 /**
  * The messages on which two groups disagree since a recovery. See {@link Catalog#lostMessages}.
  *
+ * <p>The commands of the messages are not kept. The report can lack messages whose other group was
+ * deleted, and does not show one that a recovered target executes with another output than before.
+ *
  * @param uncheckedGroups the names of the groups that have not answered. Further messages from or
  *     to them may be lost.
  */

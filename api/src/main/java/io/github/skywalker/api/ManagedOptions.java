@@ -108,6 +108,10 @@ public final class ManagedOptions {
    *   <li>If the node is down for three leases, its replicas are created elsewhere.
    * </ul>
    *
+   * <p>A rollout that stops a node before it starts the next one leaves two members for a moment,
+   * which survive no failure. A new node tries only one group of each type. If its machine throws
+   * in another one, that group waits on the new nodes for a corrected release, and loses nothing.
+   *
    * <p>Default: false.
    */
   public boolean ephemeral() {
@@ -118,6 +122,9 @@ public final class ManagedOptions {
    * The least number of empty {@link #ephemeral} nodes that found a cluster by themselves, if they
    * {@link #mayFound}. All of them must have found the same {@link #join} addresses for the {@link
    * #foundingDelay}. {@link ClusterControl#foundCluster} needs no such number.
+   *
+   * <p>If the DNS server lists only the empty nodes, and the running nodes cannot reach them, they
+   * found a second cluster, with its own leaders and locks.
    *
    * <p>Default: 3.
    */
@@ -167,6 +174,10 @@ public final class ManagedOptions {
 
   /**
    * The time after which the replicas of a node that is down are created on other nodes.
+   *
+   * <p>Each group needs a majority for that, and a running node without a replica of it. A node
+   * that is down and has no replicas leaves the catalog after this time. If it starts again, it is
+   * an ordinary node, even if it was drained.
    *
    * <p>Default: 5 minutes. It should be longer than the restart of a machine.
    */

@@ -155,6 +155,9 @@ public interface Node extends GroupAccess, AutoCloseable {
    * start. Before the next node of a rolling restart is stopped, also call {@link
    * ClusterControl#checkStop}.
    *
+   * <p>The future stays incomplete while a managed replica tries a command again, is rebuilt or
+   * cannot be opened. It fails if a static replica waits at a command.
+   *
    * @return completed when {@link #health} is ready for the first time after the call. The future
    *     fails with {@link NodeException} if the node is closed, or a group has halted on it. On a
    *     managed node, a halt counts only if the group works on another member, or all groups have

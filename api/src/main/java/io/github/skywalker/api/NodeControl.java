@@ -111,7 +111,7 @@ public interface NodeControl {
 
   /**
    * Runs an operation of the command {@code skywalker} on the node, for a shell of your own. The
-   * manual lists the operations and their fields.
+   * manual lists the operations, and the package {@code paxos.admin} their fields.
    *
    * @param operation for example {@code report}
    * @param arguments the words for its parameters

@@ -23,6 +23,30 @@ import org.jspecify.annotations.Nullable;
  * The limits on waiting proposals, reads and messages bound the memory of the node. Increase one if
  * it is often reached while memory is free.
  *
+ * <p>Beside the states of its machines, a node needs at most about this much heap:
+ *
+ * <ul>
+ *   <li>140 MiB for caches, request ids, sessions and the outputs for repetitions.
+ *   <li>45 KiB for each replica, of which an idle one without a feed takes a fifth, and 2 KiB for
+ *       each group on other nodes.
+ *   <li>32 KiB for each client.
+ *   <li>For indexes: a hundredth of the size of the events on disk, two bytes for each request id
+ *       and session, 16 bytes for each value in the three newest journal files, and up to 8 MiB for
+ *       the outputs of machines that store their own state.
+ *   <li>For queues, which fill only under overload or while a peer or machine is slow: four times
+ *       {@link #maxPendingBytes}, twice {@link #maxBacklogBytes}, {@link #maxUnappliedBytes},
+ *       {@link #maxResultBytes}, {@link #maxOutgoingBytes} for each other node, and {@link
+ *       #maxIncomingBytes} for each group loop and for the log. Lower these options to fit a
+ *       smaller heap, but leave room for the largest proposal.
+ *   <li>While it lags, an eighth of the heap for the values for which it has voted.
+ *   <li>A reserve for closing: 1/256 of the heap, between 8 and 128 MiB.
+ * </ul>
+ *
+ * <p>After an {@link OutOfMemoryError} in the library, a machine or a callback, the node logs the
+ * reason and closes. The error can destroy the result of a single call, whose callback then never
+ * runs. With Netty 4.1, an error within Netty ends the network thread, so that the node needs a
+ * restart.
+ *
  * <p>Immutable. Thread: any.
  */
 public final class NodeOptions {
@@ -99,6 +123,15 @@ public final class NodeOptions {
   /**
    * The local address on which this node accepts connections.
    *
+   * <p>The start waits until the node's own host name resolves, and up to two minutes until it
+   * leads to this computer, because it may still lead to a former container. A numeric address of
+   * another computer fails at once.
+   *
+   * <p>A node finds a new IP address of another one within seconds, despite the cache of the JVM.
+   * For host names with fewer than four letters, and with {@code -Djdk.net.hosts.file}, that needs
+   * the security properties {@code networkaddress.cache.ttl=2} and {@code
+   * networkaddress.cache.negative.ttl=0}.
+   *
    * <p>Default: the host and port of {@link #self}. Set it if the node is reached through another
    * address than its own, for example behind NAT or in a container.
    */
@@ -161,6 +194,26 @@ public final class NodeOptions {
   /**
    * The directory in which this node stores its votes, log and checkpoints. Required. Each node
    * needs its own directory.
+   *
+   * <p>The volume needs at least {@link #diskReserveBytes}, 8 journal files, 1.25 times the
+   * <i>linked</i> state, 2.25 times the <i>copied</i> state, and the events that consumers hold.
+   * The linked state is the {@linkplain Checkpoint.Snapshot#isImmutable immutable files}, whose
+   * quarter is for compactions. The copied state is the rest of a checkpoint; the next one is
+   * written before the last one is deleted. On a larger volume, the node uses at most about the
+   * {@linkplain #maxLogBytes bound of the log}, 3 further journal files, twice the linked state,
+   * 3.25 times the copied state, the kept events and the {@linkplain #maxHistoryBytes history}.
+   *
+   * <p>Request ids and sessions beyond 16 MiB of the heap take up to 6 MB of the disk for each
+   * group, or 25 MB with 100,000 callers, and stay on the heap while the disk is full. The outputs
+   * of machines that store their own state take up to 35 MiB.
+   *
+   * <p>Only the owner can read the directory. New directories get the mode 0700, and each start
+   * takes all rights of other users from this one. If it has another owner, as a volume with {@code
+   * fsGroup} in Kubernetes, its entries become private instead. Existing parents keep their modes.
+   * On Windows, files inherit the rights of their parent. For files of your own, use {@code
+   * DataPaths.createPrivate} and {@code DataPaths.createFile}.
+   *
+   * <p>If the directory is deleted or moved while the node runs, all its groups halt.
    */
   public Path dataDirectory() {
     return Builder.required("dataDirectory", values.dataDirectory);
@@ -227,6 +280,11 @@ public final class NodeOptions {
    * replica still lacks, up to {@link #maxLogBytes}. It needs no {@link #groups} and no group
    * types: it opens the static groups of its {@link #seeds}, or the managed groups that the cluster
    * places on it. The data directory of a node keeps its role for good.
+   *
+   * <p>A witness may be a {@link ManagedOptions#join} address, beside at least one full node. With
+   * {@link ManagedOptions#maxClients} and the same {@link ManagedOptions#maxClientValueBytes}, it
+   * sends clients on to the full nodes. While all members run, its log has up to about 32 MiB for
+   * each group.
    *
    * <p>Default: false. Set it on a small third site, beside two sites with full replicas.
    */
@@ -340,6 +398,11 @@ public final class NodeOptions {
    * and clients. Each connection belongs to one of them. A node sends to each other node on one
    * connection and receives on another, so a cluster of three keeps four threads busy.
    *
+   * <p>If the network thread is busy all the time, set twice the number of other nodes, or more for
+   * many clients. Nodes with different numbers work together. The requests and replies of other
+   * nodes always use one thread, and so does the routing of the queries of {@link Node#group};
+   * {@link Node#query} with the id of a group avoids the latter.
+   *
    * <p>Default: as many as {@link #groupLoops}, up to 16. With fewer than four group loops, or with
    * {@link #polling}, the default is 0: one thread serves all connections. That gives the lowest
    * latency under light load.
@@ -375,6 +438,10 @@ public final class NodeOptions {
    * <p>If a group has waited for 100 ms behind the calls of other groups, a spare thread continues
    * with the waiting groups. Each loop has up to 128 spare threads.
    *
+   * <p>The groups of a loop take turns of 2 ms, and a turn executes at least one whole instance.
+   * While busy groups fill the loop, each other group gets one turn in each round, and falls behind
+   * if it needs more.
+   *
    * <p>Default: 2. Increase it if machines need much processor time.
    */
   public int applyLoops() {
@@ -383,6 +450,8 @@ public final class NodeOptions {
 
   /**
    * The executor that runs callbacks and listeners.
+   *
+   * <p>Managed groups whose ids differ by a multiple of 16 can share one sequence of callbacks.
    *
    * <p>Default: empty. Then a single loop of the library runs them. Set it if callbacks take long,
    * or must run on threads of the application.
@@ -407,6 +476,17 @@ public final class NodeOptions {
    * GroupOptions#keptInstances} would keep. If that is not enough, all groups pause on this node
    * until there is space again.
    *
+   * <p>After a crash, or a close on a full disk, each group writes its last values again. If these
+   * exceed about a quarter of the reserve, the nodes can stay paused, and refuse deletions too. So
+   * with hundreds of groups, add the bytes of the proposals in flight and of one instance of each
+   * group, and raise the reserve by several times that sum.
+   *
+   * <p>A group refuses no command while a majority has ample space, so a replica on a smaller disk
+   * falls behind. If it lacks room for a second state, it deletes its own only while all other full
+   * members run. The machine of a static group must override {@link
+   * StateMachine#discardStoredState} for that, and {@code beforeDiscard} if its writes wait for
+   * space.
+   *
    * <p>Default: 256 MiB. Increase it if other programs on the disk need more space.
    */
   public long diskReserveBytes() {
@@ -420,11 +500,16 @@ public final class NodeOptions {
    * checkpoint instead of log entries. The log becomes larger than this if a checkpoint takes too
    * long, or if a state machine does not support checkpoints.
    *
-   * <p>Without this option, the result is {@link Long#MAX_VALUE}, and the log follows the state: it
-   * keeps its newest 512 MiB, 8 journal files, or 2.5 times the size that the checkpoints of all
-   * groups copy, whichever is largest. That bound overrides no option that the program has set for
-   * a group. Set the option to keep more log for nodes that lag. On a {@link #witness}, the default
-   * is 4 GiB or 8 journal files.
+   * <p>Default: 512 MiB or more, as the state grows. The result is then {@link Long#MAX_VALUE}, and
+   * the log keeps its newest 512 MiB, 8 journal files, or 2.5 times the size that the checkpoints
+   * of all groups copy, whichever is largest. That bound overrides no option that the program has
+   * set for a group. Set the option to keep more log for nodes that lag. On a {@link #witness}, the
+   * default is 4 GiB or 8 journal files.
+   *
+   * <p>The node also bounds the commands that a start executes again, for all groups together: to
+   * 100,000, to 100 for each group, or to one for each 100 bytes that the checkpoints copy,
+   * whichever is largest. With many small groups, the checkpoints for these bounds lower the rate
+   * of writes a little.
    */
   public long maxLogBytes() {
     if (values.maxLogBytes != 0) {
@@ -579,6 +664,10 @@ public final class NodeOptions {
 
   /**
    * The certificate and key files for TLS between nodes.
+   *
+   * <p>A connection ends within five seconds when the certificate of its other end expires, is
+   * revoked or loses its authority. So the node warns in the last 30 days of its certificate or of
+   * an issuer's, or in the last quarter of a validity below 120 days.
    *
    * <p>Default: empty, which means no encryption. A node {@linkplain #isBeyondLoopback beyond
    * loopback} then needs {@link #trustedNetwork}.

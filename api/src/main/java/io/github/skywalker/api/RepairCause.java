@@ -1,6 +1,14 @@
 package io.github.skywalker.api;
 
-/** The reason for which a replica replaces its state. See {@link NodeObserver#repairing}. */
+/**
+ * The reason for which a replica replaces its state. See {@link NodeObserver#repairing}.
+ *
+ * <p>The old state stays until the new one is durable, except after {@link #NO_ROOM}. A step that
+ * fails is repeated, with pauses of up to a minute. To fetch a state, the group needs checkpoints
+ * and another full member. Otherwise new machines begin from the replica's own checkpoint and log,
+ * for which a static group needs a restart. A replica that has lost votes, or has a different
+ * chosen value, is not repaired.
+ */
 public enum RepairCause {
   /** A file of a machine, a feed or a checkpoint is damaged. */
   DAMAGED_FILE,

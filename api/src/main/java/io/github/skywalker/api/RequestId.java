@@ -65,6 +65,12 @@ public record RequestId(long millis, long random) implements Comparable<RequestI
    * and an unknown caller must exceed it. If a group can get so many, let no number be lower than
    * the time of its call in microseconds.
    *
+   * <p>A million idle callers take up to 80 MB on each replica's disk, and 16 MB in each
+   * checkpoint; a node has no bound for their sum. Among 100,000 callers, two have the same hash
+   * with a probability of 2 in a billion. A number that one of them has used then gives the other
+   * {@link Status#CONFLICT} or {@code TIMEOUT}, or counts as a repetition if the commands are
+   * equal.
+   *
    * @param caller identifies the process that counts the calls. It must change when the count
    *     begins again. The id contains 61 bits of its SHA-256.
    * @throws IllegalArgumentException if the caller is empty

@@ -359,6 +359,16 @@ public interface StateMachine {
    * kept, and only a majority with equal digests serves until an operator decides. So releases that
    * run side by side must compute the same digest.
    *
+   * <p>Any release may add a digest. To change one, raise the {@link #version}, and compute the
+   * former digest until {@link #onGroupVersion} names the new version.
+   *
+   * <p>All digests of a node take at most a twentieth of a core over time, so one that takes a
+   * second is repeated after about 40 s. A stop or a move then accepts the last comparison, if no
+   * member has started since. After each start, a rollout waits for one digest of each group. So
+   * for a large state, update the digest with each change. Until a comparison has ended, a replica
+   * that lags may load the checkpoint of a wrong one. If the digest throws, the node logs a
+   * warning, and stops and moves continue without a comparison.
+   *
    * <p>Default: empty, for a machine whose state is not compared. It takes checkpoints only if
    * {@link Checkpoint#needsTrial} is false.
    *

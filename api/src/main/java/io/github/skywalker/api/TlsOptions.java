@@ -23,6 +23,10 @@ import java.util.regex.Pattern;
  * impersonate only that node. If a certificate is restricted to certain extended key usages, that
  * of a node needs both {@code serverAuth} and {@code clientAuth}.
  *
+ * <p>An encrypted key must be in PKCS #8; {@code openssl pkcs8 -topk8 -in FILE -out NEW-FILE}
+ * converts others. Save the files and the password in UTF-8. A byte order mark and the line ends of
+ * Windows do no harm.
+ *
  * @param certificate the program's own certificate, followed by the certificates of intermediate
  *     authorities, if any
  * @param key the private key of the first certificate: RSA, EC or EdDSA, in PKCS #8, PKCS #1 or SEC

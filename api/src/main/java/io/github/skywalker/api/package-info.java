@@ -55,6 +55,45 @@
  * proposals. An <i>instance</i> is a position in the log. The cluster chooses the members of a
  * <i>managed</i> group, and you choose those of a <i>static</i> one. An <i>apply loop</i> is a
  * thread that runs state machines. The manual, in {@code api/docs}, has a full glossary.
+ *
+ * <h2>Environments</h2>
+ *
+ * <p>On the <b>module path</b>, a module has the name of its main package.
+ *
+ * <ul>
+ *   <li>Require each module whose types you use. {@code io.github.skywalker.paxos} includes this
+ *       one.
+ *   <li>Put the dependencies that have module names on the module path too, which needs
+ *       protobuf-java 3.25.5 or later. LevelDB and RocksDB may be on either path.
+ *   <li>Add {@code --add-modules ALL-MODULE-PATH}, or Netty does not find its native library, and
+ *       {@code --enable-native-access=io.netty.common}. Netty 4.1 also needs {@code
+ *       jdk.unsupported}.
+ *   <li>Open the packages of your records to {@code io.github.skywalker.api.records}.
+ * </ul>
+ *
+ * <p>With <b>jlink</b>, the library needs {@code java.base}, {@code java.management}, {@code
+ * java.naming} and {@code java.xml}, for EC keys {@code jdk.crypto.ec}, and on the module path
+ * {@code java.sql}. Without {@code jdk.unsupported}, the log is written through the page cache,
+ * which is slower. Netty 4.1, protobuf-java 3.25 and the Java port of LevelDB cause a warning about
+ * {@code sun.misc.Unsafe}. Allow at least 32 MiB of direct memory. A chroot needs neither {@code
+ * /proc} nor {@code /dev}.
+ *
+ * <p>In a <b>shaded jar</b>, exclude the signatures of Bouncy Castle: {@code META-INF/*.SF}, {@code
+ * *.DSA} and {@code *.RSA}. All dependencies other than RocksDB can be relocated. A relocated Netty
+ * runs without its native library, and the node warns of that.
+ *
+ * <p>Outside Linux, a node uses the sockets of the JDK, which notice later that another computer is
+ * gone. <b>Windows</b> has further differences:
+ *
+ * <ul>
+ *   <li>Java cannot sync a directory, so a power failure can lose acknowledged values. The end of a
+ *       process loses nothing.
+ *   <li>An open file cannot be replaced, so a machine must close the files of a checkpoint before
+ *       it returns. A node repeats a refused rename for at least 2 s.
+ *   <li>The data directory of a running node cannot be copied.
+ *   <li>A damaged index of the log may be rebuilt only by the next process. Until then, the log
+ *       needs more memory.
+ * </ul>
  */
 @NullMarked
 package io.github.skywalker.api;

@@ -28,6 +28,12 @@ import java.util.TreeSet;
  * <p>The registry does not keep the node in memory. If a node is closed and started again in the
  * same process, bind the metrics of the new one: they replace those of the old one.
  *
+ * <p>A node has about 120 time series, and ten for each type of request and outcome. The times of
+ * proposals and syncs are counted in buckets from 0.125 ms to 16.384 s, each twice as wide as the
+ * one before. They are histograms in registries of Prometheus since Micrometer 1.13. Other
+ * registries get the number of the durations and their sum, and have their own form of the names,
+ * such as {@code skywalker.log.size}. Without Micrometer, use {@link Node#statistics}.
+ *
  * <p>Thread: any.
  */
 public final class NodeMetrics implements MeterBinder, AutoCloseable {
