@@ -176,7 +176,7 @@ final class NodeMeters {
     gauge(
         "skywalker.learning.lag.max",
         "instances",
-        "The same number in the group where it is highest",
+        "The largest learning lag of a group",
         now -> now.groups().maxLearningLag());
     gauge(
         "skywalker.applying.lag",
@@ -186,7 +186,7 @@ final class NodeMeters {
     gauge(
         "skywalker.applying.lag.max",
         "instances",
-        "The same number in the group where it is highest",
+        "The largest applying lag of a group",
         now -> now.groups().maxApplyingLag());
   }
 
@@ -234,7 +234,7 @@ final class NodeMeters {
     gauge(
         "skywalker.feed.unanswered.max",
         "messages",
-        "The same number for the pair of groups where it is highest",
+        "The most unanswered messages from one group to another",
         now -> now.feeds().targets().stream().mapToInt(Backlog::messages).max().orElse(0));
   }
 
@@ -371,7 +371,7 @@ final class NodeMeters {
     gauge(
         "skywalker.connections.limit",
         null,
-        "Limit of these connections",
+        "Limit of the connections that other nodes may open",
         now -> now.connections().maxIncoming());
     gauge(
         "skywalker.certificate.expiry.timestamp",

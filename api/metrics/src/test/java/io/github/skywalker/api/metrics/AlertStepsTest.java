@@ -20,18 +20,16 @@ final class AlertStepsTest {
   void eachAlertHasARowInATableOfSteps() throws IOException {
     List<String> alerts =
         ALERT
-            .matcher(Files.readString(MANUAL.resolve("metrics.md")))
+            .matcher(Files.readString(MANUAL.resolve("alerts.yml")))
             .results()
             .map(match -> "`" + match.group(1) + "`")
             .toList();
-    assertFalse(alerts.isEmpty(), "metrics.md has no alerts");
+    assertFalse(alerts.isEmpty(), "alerts.yml has no alerts");
 
     List<String> withoutSteps = new ArrayList<>(alerts);
-    for (String page : List.of("metrics.md", "repair.md", "faulty-machine.md")) {
-      for (String line : Files.readAllLines(MANUAL.resolve(page))) {
-        if (line.startsWith("|")) {
-          withoutSteps.removeIf(line::contains);
-        }
+    for (String line : Files.readAllLines(MANUAL.resolve("repair.md"))) {
+      if (line.startsWith("|")) {
+        withoutSteps.removeIf(line::contains);
       }
     }
     assertEquals(List.of(), withoutSteps);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs the alerts of {@code api/docs/metrics.md} with {@code promtool test rules}. */
+/** Runs the alerts of {@code api/docs/alerts.yml} with {@code promtool test rules}. */
 @Tag("extended")
 @Tag("real-time")
 @EnabledOnOs(OS.LINUX)
@@ -84,9 +84,7 @@ final class AlertsTest {
 
   @BeforeAll
   static void prepare() throws Exception {
-    String page = Files.readString(Path.of("../docs/metrics.md"));
-    int start = page.indexOf("groups:\n", page.indexOf("## Alerts"));
-    rules = page.substring(start, page.indexOf("```", start));
+    rules = Files.readString(Path.of("../docs/alerts.yml"));
     promtool = Path.of(CiScripts.pathFrom("rare-programs", "promtool"), "promtool");
   }
 

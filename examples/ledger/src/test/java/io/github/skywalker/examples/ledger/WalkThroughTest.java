@@ -33,9 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /**
- * Types the commands of README.md and of the manual's deploy.md, with free ports, and compares
- * their output with the page. The nodes are real processes. The commands of the second terminal run
- * in this JVM.
+ * Types the commands of README.md and of docs/rollout.md, with free ports, and compares their
+ * output with the page. The nodes are real processes. The commands of the second terminal run in
+ * this JVM.
  */
 @Tag("extended")
 @Tag("real-time")
@@ -119,9 +119,9 @@ final class WalkThroughTest {
   }
 
   @Test
-  void theDeploymentPageIsTrue() throws Exception {
+  void theRolloutPageIsTrue() throws Exception {
     hasRandomNodes = true;
-    follow(withOwnPorts(Files.readString(Path.of("../../api/docs/deploy.md"))));
+    follow(withOwnPorts(Files.readString(Path.of("docs/rollout.md"))));
     assertEquals("alice 70\nbob 30\n", run("ledger balance acme").output());
 
     String help =

@@ -6,47 +6,33 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.MachineTypes.Label;
 import io.github.skywalker.api.RequestListener.Served;
-import io.github.skywalker.util.Version;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Compares {@code api/docs/metrics.md} with the metrics that Prometheus reads, and checks their
- * names by the conventions of Prometheus.
- */
+/** Checks the names of the metrics that Prometheus reads, and their use in the manual. */
 @Tag("real-time")
-final class MetricsPageTest {
-
-  private static final Path PAGE =
-      Path.of(System.getProperty("basedir", "")).toAbsolutePath().resolve("../docs/metrics.md");
-
-  private static final Pattern ROW =
-      Pattern.compile("^\\| `(skywalker_\\w+)` \\| (\\w*) ?\\| ([^|]+) \\|.*$", Pattern.MULTILINE);
+final class MetricNamesTest {
 
   private static final Pattern NAME = Pattern.compile("\\bskywalker_\\w+");
-
-  /** The units of Prometheus that are used, and the things that are counted. */
-  private static final Set<String> UNITS =
-      Set.of("seconds", "bytes", "instances", "requests", "proposals", "events", "messages");
 
   @TempDir private Path directory;
 
   private Exposition metrics;
-  private String page;
 
   @BeforeEach
   void read() throws Exception {
@@ -62,42 +48,12 @@ final class MetricsPageTest {
       new RequestMeters(registry, Tags.empty()).served(new Served("0", false, label, 1, 0, 1));
       metrics = Exposition.of(registry);
     }
-    page = Files.readString(PAGE);
   }
 
-  /** Returns the unit of each metric in the tables of the page. */
-  private Map<String, String> documented() {
-    Map<String, String> units = new TreeMap<>();
-    ROW.matcher(page).results().forEach(row -> units.put(row.group(1), row.group(2)));
-    return units;
-  }
-
-  @Test
-  void thePageHasExactlyTheRegisteredMetrics() {
-    assertEquals(metrics.types().keySet(), documented().keySet());
-  }
-
-  @Test
-  void theUnitsOnThePageAreThoseInTheNames() {
-    documented()
-        .forEach((name, unit) -> {
-          String last = name.replaceAll("_total$", "").replaceAll("^.*_", "");
-          assertEquals(UNITS.contains(last) && !isCount(name) ? last : "", unit, name);
-        });
-  }
-
-  @Test
-  void theDependencyHasTheVersionOfThisBuild() {
-    assertTrue(page.contains("<version>" + Version.CURRENT + "</version>"), Version.CURRENT);
-  }
-
-  /** Whether the last word of a counter names the counted things, and is no unit. */
-  private static boolean isCount(String name) {
-    return name.equals("skywalker_proposals_total");
-  }
-
-  @Test
-  void theAlertsUseExistingSeries() {
+  @ParameterizedTest
+  @ValueSource(strings = {"alerts.yml", "repair.md"})
+  void theManualUsesExistingSeries(String file) throws IOException {
+    String page = Files.readString(Path.of("../docs", file));
     Set<String> series = new HashSet<>(metrics.types().keySet());
     metrics.series().keySet().forEach(name -> series.add(name.replaceAll("\\{.*", "")));
 
