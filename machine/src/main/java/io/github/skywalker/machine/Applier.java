@@ -4,6 +4,7 @@ import static io.github.skywalker.util.PrintableCopy.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.machine.ApplyQueue.Chosen;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.MachineFailedException.Rest;
 import io.github.skywalker.machine.feed.FeedState;
@@ -16,6 +17,7 @@ import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
@@ -182,7 +184,9 @@ public final class Applier {
   /* Values. */
 
   @NotInlined
-  void apply(long instance, Value value, long time, List<Verdict> verdicts, Callers callers) {
+  void apply(Chosen chosen) {
+    long instance = chosen.instance();
+    Callers callers = chosen.callers();
     if (!stopped && instance != appliedUpTo + 1) {
       fail(
           instance,
@@ -194,21 +198,13 @@ public final class Applier {
       reportLost(callers);
       return;
     }
-    ValueOutputs large = new ValueOutputs(outputStore, callers.size() > 0);
-    finish(instance, value, time, verdicts, callers, large, null);
+    finish(chosen, new ValueOutputs(outputStore, callers.size() > 0), null);
   }
 
   /** Executes a value, or the rest of an interrupted one. */
-  private void finish(
-      long instance,
-      Value value,
-      long time,
-      List<Verdict> verdicts,
-      Callers callers,
-      ValueOutputs large,
-      @Nullable Rest rest) {
+  private void finish(Chosen chosen, ValueOutputs large, @Nullable Rest rest) {
     try {
-      if (!execute(instance, value, time, verdicts, callers, large, rest)) {
+      if (!execute(chosen, large, rest)) {
         return;
       }
     } finally {
@@ -216,40 +212,28 @@ public final class Applier {
         large.close();
       }
     }
-    tellWakeUp(instance, time);
+    tellWakeUp(chosen.instance(), chosen.time());
     runAwaited();
   }
 
   /** Executes a value, and reports its results. Returns false if the machines have stopped. */
-  private boolean execute(
-      long instance,
-      Value value,
-      long time,
-      List<Verdict> verdicts,
-      Callers callers,
-      ValueOutputs large,
-      @Nullable Rest rest) {
+  private boolean execute(Chosen chosen, ValueOutputs large, @Nullable Rest rest) {
+    long instance = chosen.instance();
+    Callers callers = chosen.callers();
+    List<Verdict> verdicts = chosen.verdicts();
     @Nullable Object[] outputs = NO_OUTPUTS;
     applying = callers.size() == 0 ? null : callers;
     try {
       outputs =
           rest != null
               ? rest.run()
-              : pipeline.execute(instance, time, value, verdicts, skips, large);
+              : pipeline.execute(instance, chosen.time(), chosen.value(), verdicts, skips, large);
     } catch (MachineFailedException failed) {
-      MachineFailure failure = describe(failed, value, verdicts, callers);
+      MachineFailure failure = describe(failed, chosen.value(), verdicts, callers);
       MachineFailure.First first = failure.first();
       if (first != null && first.isUndone()) {
         interrupted =
-            new InterruptedValue(
-                instance,
-                value,
-                time,
-                verdicts,
-                callers,
-                large,
-                requireNonNull(failed.rest),
-                new ArrayDeque<>());
+            new InterruptedValue(chosen, large, requireNonNull(failed.rest), new ArrayDeque<>());
         listener.machineFailed(failure);
         runAwaited();
         return false;
@@ -334,14 +318,7 @@ public final class Applier {
       interrupted = null;
       held.runDeferredAfter(() -> {
         feed().resume();
-        finish(
-            held.instance(),
-            held.value(),
-            held.time(),
-            held.verdicts(),
-            held.callers(),
-            held.large(),
-            held.rest());
+        finish(held.chosen(), held.large(), held.rest());
         then.run();
       });
     });
@@ -362,7 +339,7 @@ public final class Applier {
       held.runDeferredAfter(() -> {
         held.large().close();
         feed().abandon();
-        reportLost(held.callers());
+        reportLost(held.chosen().callers());
       });
     }
   }
@@ -427,15 +404,13 @@ public final class Applier {
    * @param otherwise runs instead if this applier has failed or was closed
    */
   public void whenApplied(long instance, Runnable then, Runnable otherwise) {
-    loop.execute(() -> await(new AwaitedInstance(instance, then, otherwise)));
-  }
-
-  private void await(AwaitedInstance task) {
-    if (awaited == null) {
-      awaited = new PriorityQueue<>(1, (a, b) -> Long.compare(a.instance, b.instance));
-    }
-    awaited.add(task);
-    runAwaited();
+    loop.execute(() -> {
+      if (awaited == null) {
+        awaited = new PriorityQueue<>(1, Comparator.comparingLong(AwaitedInstance::instance));
+      }
+      awaited.add(new AwaitedInstance(instance, then, otherwise));
+      runAwaited();
+    });
   }
 
   private void runAwaited() {

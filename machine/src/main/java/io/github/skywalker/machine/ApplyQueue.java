@@ -84,7 +84,7 @@ public final class ApplyQueue {
       return;
     }
     share.take(heapBytesOf(value));
-    inOrder(new HeldValue(this, instance, value, time, verdicts, callers));
+    inOrder(new Chosen(this, instance, value, time, verdicts, callers));
   }
 
   private static int heapBytesOf(Value value) {
@@ -93,8 +93,10 @@ public final class ApplyQueue {
         + value.entries().size() * ENTRY_OVERHEAD_BYTES;
   }
 
-  /** The task for a value that is kept in memory. */
-  private record HeldValue(
+  /**
+   * A value with the arguments of {@link #add}. It is also the task that applies it from memory.
+   */
+  record Chosen(
       ApplyQueue queue,
       long instance,
       Value value,
@@ -110,7 +112,7 @@ public final class ApplyQueue {
         return;
       }
       try {
-        queue.applier.apply(instance, value, time, verdicts, callers);
+        queue.applier.apply(this);
       } finally {
         release();
       }
@@ -148,7 +150,7 @@ public final class ApplyQueue {
   }
 
   private @Nullable Backlog last() {
-    return backlogs.isEmpty() ? null : backlogs.get(backlogs.size() - 1);
+    return backlogs.isEmpty() ? null : backlogs.getLast();
   }
 
   /** Runs a task on the apply loop, after all values and tasks that were added before. */
@@ -261,7 +263,7 @@ public final class ApplyQueue {
    */
   public boolean limit(BuiltInState state, long maxBytes) {
     beforeNext = null;
-    if (share.bytes() > Math.min(maxBytes, budget.freeBytes())) {
+    if (share.bytes > Math.min(maxBytes, budget.freeBytes())) {
       synchronized (this) {
         openUnlessOpen(state);
       }
@@ -289,7 +291,7 @@ public final class ApplyQueue {
 
   /** Returns the approximate memory that is used by values that are not applied yet, in bytes. */
   public long heldBytes() {
-    return share.bytes();
+    return share.bytes;
   }
 
   /** Sets the instance up to which all values can be read from the log. */
@@ -409,7 +411,7 @@ public final class ApplyQueue {
 
   private void apply(Backlog current, long instance, Backlog.Waiting waiting) {
     try {
-      int bytes = readAndApply(current.state(), instance, waiting.callers());
+      int bytes = readAndApply(current.state, instance, waiting.callers());
       if (current.hasCounted(instance)) {
         UNAPPLIED.addAndGet(this, -bytes);
         synchronized (this) {
@@ -438,7 +440,7 @@ public final class ApplyQueue {
     }
     Value value = log.read(instance);
     List<Verdict> verdicts = state.execute(instance, value);
-    applier.apply(instance, value, state.time(), verdicts, callers);
+    applier.apply(new Chosen(this, instance, value, state.time(), verdicts, callers));
     return value.bytes().length;
   }
 

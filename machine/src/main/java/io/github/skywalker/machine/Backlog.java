@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,7 @@ final class Backlog {
   private record Task(long after, @Nullable Object kind, Runnable run) {}
 
   /** The group state after the last applied instance. Thread: apply loop. */
-  private final BuiltInState state;
+  final BuiltInState state;
 
   private final Map<Long, Waiting> waiting = new HashMap<>();
   private final ArrayDeque<Task> tasks = new ArrayDeque<>();
@@ -55,10 +56,6 @@ final class Backlog {
     this.next = state.executedUpTo() + 1;
     this.upTo = replayedUpTo;
     this.replayedUpTo = replayedUpTo;
-  }
-
-  BuiltInState state() {
-    return state;
   }
 
   /** Adds the next chosen instance. */
@@ -132,8 +129,7 @@ final class Backlog {
 
   /** Removes and returns the callers that wait for an instance. */
   Waiting takeWaiting(long instance) {
-    Waiting callers = waiting.remove(instance);
-    return callers == null ? Waiting.NONE : callers;
+    return Objects.requireNonNullElse(waiting.remove(instance), Waiting.NONE);
   }
 
   /** Sets the instance up to which the log can be read. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -282,19 +283,16 @@ public final class BuiltInState {
     if (steps.isEmpty() || members.isEmpty() || members.size() > Membership.MAX_MEMBERS) {
       return Optional.empty();
     }
-    return Optional.of(new Membership(version, new java.util.TreeSet<>(members.values())));
+    return Optional.of(new Membership(version, new TreeSet<>(members.values())));
   }
 
   private static boolean apply(SortedMap<Integer, Member> members, MembershipChange step) {
-    if (step instanceof MembershipChange.Add add) {
-      return members.putIfAbsent(add.member().nodeId(), add.member()) == null;
-    }
-    if (step instanceof MembershipChange.Remove remove) {
-      return members.remove(remove.nodeId()) != null;
-    }
-    MembershipChange.Replace replace = (MembershipChange.Replace) step;
-    return members.remove(replace.nodeId()) != null
-        && members.putIfAbsent(replace.by().nodeId(), replace.by()) == null;
+    return switch (step) {
+      case MembershipChange.Add(Member added) -> members.putIfAbsent(added.nodeId(), added) == null;
+      case MembershipChange.Remove(int node) -> members.remove(node) != null;
+      case MembershipChange.Replace(int node, Member by) ->
+          members.remove(node) != null && members.putIfAbsent(by.nodeId(), by) == null;
+    };
   }
 
   /**

@@ -29,6 +29,12 @@ final class CallerIds {
   static final int MAX_CALLERS = 100_000;
 
   /**
+   * The most keys of a period, apart from the others in the same value. The log relies on this
+   * number. A checkpoint has 40 bytes for each key.
+   */
+  static final int MAX_KEYS = 500_000;
+
+  /**
    * An executed call.
    *
    * @param turn counts the calls of the group from 1
@@ -80,8 +86,12 @@ final class CallerIds {
 
   final IdleCallers idle;
 
-  /** The calls with a key in place of a caller. They share the clock and the turns. */
-  final RequestKeys keys;
+  /**
+   * The calls whose ids come from {@link RequestId#ofKey}: those of the present retention period,
+   * and those of the one before. They share the clock and the turns. Each row has the id of the
+   * call's result, and its fingerprint.
+   */
+  final Generations keys;
 
   private final BooleanSupplier isFormat9;
 
@@ -95,15 +105,15 @@ final class CallerIds {
 
   CallerIds(RequestPages pages, BooleanSupplier isFormat9) {
     this.isFormat9 = isFormat9;
-    this.idle = new IdleCallers(pages);
-    this.keys = new RequestKeys(pages);
+    this.idle = new IdleCallers(new Generations(new RequestRows(pages), new RequestRows(pages)));
+    this.keys = new Generations(new RequestRows(pages), new RequestRows(pages));
     this.calls = new RequestRows(pages);
     this.callsById = new RequestRows(pages);
     this.callers = new RequestRows(pages);
     this.callersByUse = new RequestRows(pages);
   }
 
-  private static RequestId keyOf(long callerHash) {
+  static RequestId keyOf(long callerHash) {
     return new RequestId(callerHash, 0);
   }
 
@@ -119,7 +129,9 @@ final class CallerIds {
     }
     long before = clock;
     clock += lastTime == 0 ? 0 : Math.max(0, time - lastTime);
-    keys.age(clock / RETENTION_MILLIS - before / RETENTION_MILLIS);
+    for (int i = 0; i < Math.min(2, clock / RETENTION_MILLIS - before / RETENTION_MILLIS); i++) {
+      keys.age();
+    }
     lastTime = time;
     long oldest = clock - RETENTION_MILLIS;
     while (!calls.isEmpty() && Call.of(calls.first()).at() < oldest) {
@@ -200,11 +212,25 @@ final class CallerIds {
     return storedId(time, lastTurn);
   }
 
+  /**
+   * Returns the id of the result for a key, with the fingerprint of its command; null if it is new.
+   */
+  @Nullable Row findKey(RequestId key) {
+    Row row = keys.get(key);
+    return row == null
+        ? null
+        : new Row(new RequestId(row.instance(), row.output()), 0, 0, row.command());
+  }
+
+  boolean hasRoomForKey() {
+    return keys.young.size() < MAX_KEYS;
+  }
+
   /** Like {@link #add(RequestId, long)}, for a call with a key. */
   RequestId addKey(RequestId key, long command, long time) {
     advanceTo(time);
     RequestId stored = storedId(time, ++lastTurn);
-    keys.add(key, new RequestKeys.Use(stored, command));
+    keys.young.put(new Row(key, stored.millis(), stored.random(), command));
     return stored;
   }
 
@@ -236,15 +262,19 @@ final class CallerIds {
   /* Checkpoints. */
 
   Copy copy() {
-    return new Copy(clock, lastTime, lastTurn, calls.copy(), callers.copy());
+    return new Copy(
+        clock, lastTime, lastTurn, calls.copy(), callers.copy(), idle.copy(), keys.copy());
   }
 
   /** The content at one instance, without the two tables that {@link #read} builds again. */
-  record Copy(long clock, long lastTime, long lastTurn, RequestRows calls, RequestRows callers) {
-
-    boolean isEmpty() {
-      return lastTurn == 0;
-    }
+  record Copy(
+      long clock,
+      long lastTime,
+      long lastTurn,
+      RequestRows calls,
+      RequestRows callers,
+      IdleCallers idle,
+      Generations keys) {
 
     void write(DataOutputStream out) throws IOException {
       out.writeLong(clock);
@@ -258,6 +288,8 @@ final class CallerIds {
     void close() {
       calls.clear();
       callers.clear();
+      idle.clear();
+      keys.clear();
     }
   }
 
@@ -266,11 +298,7 @@ final class CallerIds {
     clock = in.readLong();
     lastTime = in.readLong();
     lastTurn = in.readLong();
-    for (int left = in.readInt(); left > 0; left--) {
-      add(Call.of(RequestRows.readRow(in)));
-    }
-    for (int left = in.readInt(); left > 0; left--) {
-      add(KnownCaller.of(RequestRows.readRow(in)));
-    }
+    RequestRows.read(in, row -> add(Call.of(row)));
+    RequestRows.read(in, row -> add(KnownCaller.of(row)));
   }
 }

@@ -1,5 +1,6 @@
 package io.github.skywalker.machine;
 
+import com.google.common.base.Throwables;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.StateMachine;
 import java.io.IOException;
@@ -47,11 +48,7 @@ public final class Capture implements AutoCloseable {
     try {
       for (StateMachine machine : machines) {
         calling.accept(machine.machineId());
-        Checkpoint checkpoint = machine.checkpoint().orElse(null);
-        if (checkpoint == null) {
-          throw new IOException("Machine " + machine.machineId() + " does not support checkpoints");
-        }
-        capture.snapshots.put(machine.machineId(), checkpoint.capture());
+        capture.snapshots.put(machine.machineId(), StateMachines.checkpointOf(machine).capture());
       }
       return capture;
     } catch (IOException | RuntimeException | Error failed) {
@@ -104,11 +101,8 @@ public final class Capture implements AutoCloseable {
         first.addSuppressed(fault);
       }
     }
-    if (first instanceof Error error) {
-      throw error;
-    }
-    if (first instanceof RuntimeException exception) {
-      throw exception;
+    if (first != null) {
+      Throwables.throwIfUnchecked(first);
     }
   }
 

@@ -14,7 +14,6 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** Captures the state of a group's machines for checkpoints, digests and queries. */
 public final class Captures {
@@ -40,8 +39,13 @@ public final class Captures {
   private final Applier applier;
   private final Executor loop;
 
-  /** Null until the first capture. Written by the apply loop. */
-  private volatile @Nullable CapturedStates captured;
+  private static final CompletableFuture<Void> NONE_OPEN = CompletableFuture.completedFuture(null);
+
+  /** The snapshots, digests and queries that are not closed yet. Guarded by this object. */
+  private int open;
+
+  /** Completes when {@link #open} falls to 0. Guarded by this object. */
+  private CompletableFuture<Void> closed = NONE_OPEN;
 
   /** Whether a checkpoint waits until no captured state is open. Thread: apply loop. */
   private boolean isDraining;
@@ -88,7 +92,8 @@ public final class Captures {
             }
             return;
           }
-          captured().add(capture);
+          noteOpened();
+          capture.whenClosed(this::noteClosed);
           then.captured(capture);
         });
   }
@@ -116,7 +121,7 @@ public final class Captures {
       digests.values().forEach(StateDigest::close);
       digests.clear();
     }
-    digests.replaceAll((machine, digest) -> captured().add(digest, this::callFailed));
+    digests.replaceAll((machine, digest) -> counted(digest));
     return digests;
   }
 
@@ -125,7 +130,7 @@ public final class Captures {
     // The node may have closed the loop that would answer it.
     return applier.isStopped() || isDraining
         ? Optional.empty()
-        : machine.captureQuery(question).map(query -> captured().add(query));
+        : machine.captureQuery(question).map(this::counted);
   }
 
   /**
@@ -148,15 +153,76 @@ public final class Captures {
   }
 
   /** Returns a future that completes when all captured states are closed. Thread: any. */
-  public CompletableFuture<Void> allClosed() {
-    return captured == null ? CompletableFuture.completedFuture(null) : captured.closed();
+  public synchronized CompletableFuture<Void> allClosed() {
+    return closed;
   }
 
-  private synchronized CapturedStates captured() {
-    if (captured == null) {
-      captured = new CapturedStates();
+  /** Counts a digest until the returned one is closed, and notes its exceptions. */
+  private StateDigest counted(StateDigest digest) {
+    noteOpened();
+    return new StateDigest() {
+      @Override
+      public byte[] compute() throws IOException {
+        return compute(() -> {});
+      }
+
+      @Override
+      public byte[] compute(Runnable pause) throws IOException {
+        try {
+          return digest.compute(pause);
+        } catch (IOException | RuntimeException thrown) {
+          callFailed(thrown);
+          throw thrown;
+        }
+      }
+
+      @Override
+      public void close() {
+        try {
+          digest.close();
+        } finally {
+          noteClosed();
+        }
+      }
+    };
+  }
+
+  /** Counts a query until the returned one is closed. */
+  private CapturedQuery counted(CapturedQuery query) {
+    noteOpened();
+    return new CapturedQuery() {
+      @Override
+      public byte[] answer() throws Exception {
+        return query.answer();
+      }
+
+      @Override
+      public void close() {
+        try {
+          query.close();
+        } finally {
+          noteClosed();
+        }
+      }
+    };
+  }
+
+  private synchronized void noteOpened() {
+    if (open++ == 0) {
+      closed = new CompletableFuture<>();
     }
-    return captured;
+  }
+
+  private void noteClosed() {
+    CompletableFuture<Void> all;
+    synchronized (this) {
+      if (--open > 0) {
+        return;
+      }
+      all = closed;
+      closed = NONE_OPEN;
+    }
+    all.complete(null); // Outside the lock, because it can close machines.
   }
 
   /** Returns whether an exception of a machine concerns the state of this replica as a whole. */

@@ -99,7 +99,7 @@ public final class CommandPipeline {
     CommandPipeline prepared =
         new CommandPipeline(
             group, next, results, feed.state, machines.calls().clock, machines.stopped);
-    if (!prepared.machines.canReplace(machines)) {
+    if (!prepared.machines.ids().equals(machines.ids())) {
       throw new IllegalArgumentException("they must have the ids of the former ones");
     }
     return prepared;

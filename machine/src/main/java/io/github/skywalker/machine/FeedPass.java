@@ -156,7 +156,7 @@ final class FeedPass implements AutoCloseable {
   public void close() {
     for (ReceivedTable.Result result : results) {
       if (result != null) {
-        result.release();
+        result.output().release();
       }
     }
   }

@@ -1,7 +1,6 @@
 package io.github.skywalker.machine;
 
-import io.github.skywalker.machine.BuiltInState.Verdict;
-import java.util.List;
+import com.google.common.base.Throwables;
 import java.util.Queue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -17,11 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 record InterruptedValue(
-    long instance,
-    Value value,
-    long time,
-    List<Verdict> verdicts,
-    Callers callers,
+    ApplyQueue.Chosen chosen,
     ValueOutputs large,
     MachineFailedException.Rest rest,
     Queue<Runnable> deferred) {
@@ -40,10 +35,8 @@ record InterruptedValue(
         }
       }
     }
-    if (thrown instanceof Error error) {
-      throw error;
-    } else if (thrown instanceof RuntimeException exception) {
-      throw exception;
+    if (thrown != null) {
+      Throwables.throwIfUnchecked(thrown);
     }
   }
 }

@@ -41,7 +41,7 @@ final class KeptOutputs {
   }
 
   private void write(RequestRows some, DataOutputStream out) throws IOException {
-    for (Row row = some.after(null); row != null; row = some.after(row.request())) {
+    for (Row row : some) {
       byte[] output = outputs.find(row.output());
       if (output != null || row.output() == RequestOutputs.NULL) {
         out.writeLong(row.request().millis());

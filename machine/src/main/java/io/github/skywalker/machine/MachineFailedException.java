@@ -76,10 +76,6 @@ final class MachineFailedException extends ExecutionFailedException {
   }
 
   /** Returns the failure, with its commands from the value. */
-  MachineFailure failure(List<Entry> entries, List<Verdict> verdicts) {
-    return failure(Commands.of(entries, verdicts));
-  }
-
   MachineFailure failure(Commands all) {
     List<Command> found = new ArrayList<>();
     int number = 0;

@@ -1,5 +1,6 @@
 package io.github.skywalker.machine;
 
+import com.google.common.collect.ImmutableSortedMap;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Map;
@@ -26,12 +27,8 @@ public record MachineVersions(
   public MachineVersions {
     SortedMap<Integer, Integer> copy = new TreeMap<>(byMachine);
     copy.values().removeIf(version -> version <= 0);
-    byMachine =
-        copy.isEmpty() ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(copy);
-    descriptions =
-        descriptions.isEmpty()
-            ? Collections.emptySortedMap()
-            : Collections.unmodifiableSortedMap(new TreeMap<>(descriptions));
+    byMachine = ImmutableSortedMap.copyOfSorted(copy);
+    descriptions = ImmutableSortedMap.copyOf(descriptions);
   }
 
   /** Returns the versions in a map of machine ids. */

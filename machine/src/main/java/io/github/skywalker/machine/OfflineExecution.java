@@ -49,7 +49,7 @@ public final class OfflineExecution {
       machines.execute(instance, state.time(), value, verdicts, skips);
     } catch (ExecutionFailedException failed) {
       if (failed instanceof MachineFailedException call) {
-        failure = call.failure(value.entries(), verdicts);
+        failure = call.failure(Commands.of(value.entries(), verdicts));
       }
       throw new IOException(failed.getMessage(), failed);
     }

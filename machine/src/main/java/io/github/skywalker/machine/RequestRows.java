@@ -6,7 +6,9 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: one at a time. A {@link #copy} may be used by another one.
  */
-final class RequestRows {
+final class RequestRows implements Iterable<RequestRows.Row> {
   private static final int ROW_LONGS = 5;
   private static final int PAGE_ROWS = RequestPages.PAGE_LONGS / ROW_LONGS;
 
@@ -85,7 +87,7 @@ final class RequestRows {
 
   /** Returns the row with the highest id. There must be one. */
   Row last() {
-    Leaf leaf = leaves.get(leaves.size() - 1);
+    Leaf leaf = leaves.getLast();
     return rowAt(read(leaf), leaf.count - 1);
   }
 
@@ -170,6 +172,12 @@ final class RequestRows {
         });
   }
 
+  /** See {@link #all}. Only one page is needed at a time. */
+  @Override
+  public Iterator<Row> iterator() {
+    return all().iterator();
+  }
+
   /** Removes the row with an id, and returns it; null if there is none. */
   @Nullable Row remove(RequestId request) {
     if (isEmpty()) {
@@ -188,7 +196,7 @@ final class RequestRows {
 
   /** Removes the {@link #last} row, and returns it. */
   Row removeLast() {
-    return remove(leaves.size() - 1, leaves.get(leaves.size() - 1).count - 1);
+    return remove(leaves.size() - 1, leaves.getLast().count - 1);
   }
 
   private Row remove(int index, int at) {
@@ -244,10 +252,10 @@ final class RequestRows {
     }
   }
 
-  /** Writes the number of rows, and then each row for {@link #readRow}. */
+  /** Writes the number of rows, and then each row for {@link #read(DataInputStream, Consumer)}. */
   void write(DataOutputStream out) throws IOException {
     out.writeInt(size());
-    for (Row row = after(null); row != null; row = after(row.request())) {
+    for (Row row : this) {
       out.writeLong(row.request().millis());
       out.writeLong(row.request().random());
       out.writeLong(row.instance());
@@ -256,9 +264,11 @@ final class RequestRows {
     }
   }
 
-  static Row readRow(DataInputStream in) throws IOException {
-    RequestId key = new RequestId(in.readLong(), in.readLong());
-    return new Row(key, in.readLong(), in.readLong(), in.readLong());
+  static void read(DataInputStream in, Consumer<Row> receiver) throws IOException {
+    for (int left = in.readInt(); left > 0; left--) {
+      RequestId key = new RequestId(in.readLong(), in.readLong());
+      receiver.accept(new Row(key, in.readLong(), in.readLong(), in.readLong()));
+    }
   }
 
   private long[] read(Leaf leaf) {

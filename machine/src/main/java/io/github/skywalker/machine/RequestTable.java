@@ -59,7 +59,7 @@ final class RequestTable {
   /** Like {@link #FORMAT_WITH_CALLERS}, with the {@link IdleCallers} and {@link ForgottenTimes}. */
   private static final byte FORMAT_WITH_FORGOTTEN = 5;
 
-  /** Like {@link #FORMAT_WITH_FORGOTTEN}, with the {@link RequestKeys}. */
+  /** Like {@link #FORMAT_WITH_FORGOTTEN}, with the calls that have keys. */
   private static final byte FORMAT_WITH_KEYS = 6;
 
   private final RequestOutputs outputs;
@@ -163,13 +163,13 @@ final class RequestTable {
 
   private @Nullable FirstResult findOfKey(RequestId key, long command, long time) {
     callers.advanceTo(time);
-    RequestKeys.Use use = callers.keys.find(key);
+    Row use = callers.findKey(key);
     if (use == null) {
-      return callers.keys.isFull() ? FirstResult.Refusal.TOO_MANY_CALLERS : null;
+      return callers.hasRoomForKey() ? null : FirstResult.Refusal.TOO_MANY_CALLERS;
     } else if (use.command() != command) {
       return FirstResult.Refusal.CONFLICT;
     }
-    FirstResult first = findExecuted(use.stored(), command);
+    FirstResult first = findExecuted(use.request(), command);
     return first != null ? first : new FirstResult.Executed(0, null, false);
   }
 
@@ -318,9 +318,7 @@ final class RequestTable {
 
   /** Forgets all requests, and frees their outputs. */
   void clear() {
-    for (Row row = rows.after(null); row != null; row = rows.after(row.request())) {
-      var _ = dropOutput(row);
-    }
+    rows.forEach(this::dropOutput);
     rows.clear();
     ahead.clear();
     callers.clear();
@@ -351,8 +349,6 @@ final class RequestTable {
     private final long forgottenAheadUpTo;
     private final RequestRows ahead;
     private final CallerIds.Copy callers;
-    private final IdleCallers idle;
-    private final RequestKeys keys;
     private final ForgottenTimes forgotten;
     private final byte[] sessions;
     private boolean isClosed;
@@ -364,8 +360,6 @@ final class RequestTable {
       this.forgottenAheadUpTo = table.forgottenAheadUpTo;
       this.ahead = table.ahead.copy();
       this.callers = table.callers.copy();
-      this.idle = table.callers.idle.copy();
-      this.keys = table.callers.keys.copy();
       this.forgotten = table.forgotten.copy();
       this.sessions = sessions;
     }
@@ -386,12 +380,12 @@ final class RequestTable {
 
     /** Returns the oldest format that can hold this content. */
     private byte format() {
-      if (!keys.isEmpty()) {
+      if (!callers.keys().isEmpty()) {
         return FORMAT_WITH_KEYS;
-      } else if (!idle.isEmpty() || !forgotten.isEmpty()) {
+      } else if (!callers.idle().isEmpty() || !forgotten.isEmpty()) {
         return FORMAT_WITH_FORGOTTEN;
       }
-      return callers.isEmpty() ? FORMAT_WITH_COMMANDS : FORMAT_WITH_CALLERS;
+      return callers.lastTurn() == 0 ? FORMAT_WITH_COMMANDS : FORMAT_WITH_CALLERS;
     }
 
     private void write(DataOutputStream out) throws IOException {
@@ -399,7 +393,7 @@ final class RequestTable {
       out.writeByte(format);
       out.writeLong(forgottenUpTo);
       out.writeInt(rows.size());
-      for (Row row = rows.after(null); row != null; row = rows.after(row.request())) {
+      for (Row row : rows) {
         write(out, row);
         byte[] output = outputs.find(row.output());
         out.writeBoolean(isKnown(row, output));
@@ -407,18 +401,19 @@ final class RequestTable {
       }
       out.writeLong(forgottenAheadUpTo);
       out.writeInt(ahead.size());
-      for (Row row = ahead.after(null); row != null; row = ahead.after(row.request())) {
+      for (Row row : ahead) {
         write(out, row);
       }
       if (format >= FORMAT_WITH_CALLERS) {
         callers.write(out);
       }
       if (format >= FORMAT_WITH_FORGOTTEN) {
-        idle.write(out);
+        callers.idle().write(out);
         forgotten.write(out);
       }
       if (format >= FORMAT_WITH_KEYS) {
-        keys.write(out);
+        callers.keys().young.write(out);
+        callers.keys().old.write(out);
       }
       out.write(sessions);
     }
@@ -436,8 +431,6 @@ final class RequestTable {
       rows.clear();
       ahead.clear();
       callers.close();
-      idle.clear();
-      keys.clear();
     }
   }
 
@@ -460,20 +453,15 @@ final class RequestTable {
     }
     forgottenUpTo = in.readLong();
     for (int left = in.readInt(); left > 0; left--) {
-      RequestId request = new RequestId(in.readLong(), in.readLong());
-      long instance = in.readLong();
-      long command = format >= FORMAT_WITH_COMMANDS ? in.readLong() : ANY_COMMAND;
+      Row row = readRow(in, format);
       boolean isOutputKnown = in.readBoolean();
-      byte[] output = RequestOutputs.read(in);
-      put(new Row(request, instance, keep(output, isOutputKnown), command));
+      long output = keep(RequestOutputs.read(in), isOutputKnown);
+      put(new Row(row.request(), row.instance(), output, row.command()));
     }
     if (format >= FORMAT_AFTER_RESET) {
       forgottenAheadUpTo = in.readLong();
       for (int left = in.readInt(); left > 0; left--) {
-        RequestId request = new RequestId(in.readLong(), in.readLong());
-        long instance = in.readLong();
-        long command = format >= FORMAT_WITH_COMMANDS ? in.readLong() : ANY_COMMAND;
-        ahead.put(new Row(request, instance, RequestOutputs.UNKNOWN, command));
+        ahead.put(readRow(in, format));
       }
     }
     if (format >= FORMAT_WITH_CALLERS) {
@@ -484,8 +472,17 @@ final class RequestTable {
       forgotten.read(in);
     }
     if (format >= FORMAT_WITH_KEYS) {
-      callers.keys.read(in);
+      for (RequestRows keys : callers.keys.both()) {
+        RequestRows.read(in, keys::put);
+      }
     }
     return in.readAllBytes();
+  }
+
+  private static Row readRow(DataInputStream in, byte format) throws IOException {
+    RequestId request = new RequestId(in.readLong(), in.readLong());
+    long instance = in.readLong();
+    long command = format >= FORMAT_WITH_COMMANDS ? in.readLong() : ANY_COMMAND;
+    return new Row(request, instance, RequestOutputs.UNKNOWN, command);
   }
 }

@@ -183,7 +183,7 @@ final class SessionTable {
     @NotInlined
     @Nullable Object[] finish(
         @Nullable Object[] outputs, ValueOutputs large, IntPredicate hasExecuted) {
-      hasCallers = large.hasCallers();
+      hasCallers = large.hasCallers;
       copies = large.copyNewest(); // May read the disk, so not with the lock.
       synchronized (store) { // Once for all entries.
         for (Decision decision : decisions) {

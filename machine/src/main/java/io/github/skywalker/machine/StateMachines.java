@@ -63,6 +63,7 @@ public final class StateMachines {
   private volatile List<StateMachine> inOrderOfOptions;
   private final boolean storeOwnState;
   private final boolean executeLogAgain;
+
   private final MachineFeed feed;
 
   private volatile long heldUpTo;
@@ -94,8 +95,8 @@ public final class StateMachines {
     this.heldUpTo = executed().max().orElseThrow();
     this.storeOwnState = machines.stream().anyMatch(StateMachine::storesOwnState);
     this.executeLogAgain =
-        Arrays.stream(slots)
-            .anyMatch(slot -> slot.id == feed.machineId() || !slot.machine.storesOwnState());
+        machines.stream()
+            .anyMatch(each -> each.machineId() == feed.machineId() || !each.storesOwnState());
     this.inOrderOfOptions = machines;
   }
 
@@ -161,15 +162,9 @@ public final class StateMachines {
 
   void noteUsed(int id) {
     Slot slot = slotOf(id);
-    if (slot != null) {
-      noteUsed(slot);
-    }
-  }
-
-  private void noteUsed(Slot slot) {
-    if (!slot.isUsed) {
+    if (slot != null && !slot.isUsed) {
       slot.isUsed = true;
-      source.used(slot.id);
+      source.used(id);
     }
   }
 
@@ -188,7 +183,9 @@ public final class StateMachines {
               + " the nodes without it",
           null);
     }
-    noteUsed(slot);
+    if (!slot.isUsed) {
+      noteUsed(id);
+    }
     return slot.machine;
   }
 
@@ -230,11 +227,6 @@ public final class StateMachines {
    */
   public boolean executeLogAgain() {
     return executeLogAgain;
-  }
-
-  /** Whether these machines can take the place of others. Calls only these. Thread: any. */
-  boolean canReplace(StateMachines former) {
-    return ids().equals(former.ids());
   }
 
   /** Returns the last instance that every machine has executed. */
@@ -342,10 +334,7 @@ public final class StateMachines {
   private void restore(StateMachine machine, long instance, CheckpointSource checkpoint)
       throws IOException {
     int id = machine.machineId();
-    Checkpoint support =
-        machine
-            .checkpoint()
-            .orElseThrow(() -> new IOException("machine " + id + " does not support checkpoints"));
+    Checkpoint support = checkpointOf(machine);
     Path directory = checkpoint.directoryOf(id);
     calls.begin(id);
     try {
@@ -355,6 +344,13 @@ public final class StateMachines {
     } finally {
       calls.end();
     }
+  }
+
+  static Checkpoint checkpointOf(StateMachine machine) throws IOException {
+    String name = "machine " + machine.machineId();
+    return machine
+        .checkpoint()
+        .orElseThrow(() -> new IOException(name + " does not support checkpoints"));
   }
 
   /** Returns whether a machine has thrown while it loaded a checkpoint. */

@@ -23,7 +23,7 @@ public final class Timestamp {
 
   /** Returns the timestamp of a time in an era. Limits the time to {@link #MAX_MILLIS}. */
   public static long of(int era, long millis) {
-    return (long) era << MILLIS_BITS | Math.max(0, Math.min(millis, MAX_MILLIS));
+    return (long) era << MILLIS_BITS | Math.clamp(millis, 0, MAX_MILLIS);
   }
 
   /** Returns how often the time of the group was reset before this timestamp. */

@@ -36,10 +36,6 @@ public final class UnappliedBudget {
   final class Share {
     volatile long bytes;
 
-    long bytes() {
-      return bytes;
-    }
-
     void take(long more) {
       BYTES.addAndGet(this, more);
       freeBytes.addAndGet(-more);

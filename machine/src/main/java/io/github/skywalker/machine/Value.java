@@ -1,9 +1,13 @@
 package io.github.skywalker.machine;
 
+import static java.util.Objects.requireNonNull;
+
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.util.Checksum;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,15 +27,11 @@ public final class Value {
     /** One master entry. */
     MASTER(3);
 
-    private final byte code;
+    /** The code of this kind in the bytes of a value. Codes never change. */
+    final byte code;
 
     Kind(int code) {
       this.code = (byte) code;
-    }
-
-    /** Returns the code of this kind in the bytes of a value. Codes never change. */
-    byte code() {
-      return code;
     }
   }
 
@@ -154,17 +154,9 @@ public final class Value {
   }
 
   private Object content() {
-    Object known = content;
-    return known != null ? known : readContent();
-  }
-
-  private Object readContent() {
     try {
-      Object read = ValueCodec.decode(bytes).content;
-      if (read == null) {
-        throw new IllegalStateException("A value of kind " + kind + " has no content");
-      }
-      return read;
+      return requireNonNull(
+          content != null ? content : ValueCodec.decode(bytes).content, "content");
     } catch (MalformedValueException impossible) {
       throw new IllegalStateException(
           "The bytes of a valid value cannot be decoded again", impossible);
@@ -195,7 +187,10 @@ public final class Value {
   public String toString() {
     return switch (kind) {
       case NOOP -> "no-op";
-      case CHANGE -> "change(" + change().expected() + ", " + describe(change().steps()) + ")";
+      case CHANGE ->
+          change().steps().stream()
+              .map(Value::describe)
+              .collect(Collectors.joining("", "change(" + change().expected() + ", ", ")"));
       case MASTER -> "master(" + mastership().node() + ", " + mastership().ballot() + ")";
       case BATCH -> {
         if (entries().isEmpty()) {
@@ -208,17 +203,11 @@ public final class Value {
     };
   }
 
-  private static String describe(List<MembershipChange> steps) {
-    StringBuilder text = new StringBuilder();
-    for (MembershipChange step : steps) {
-      if (step instanceof MembershipChange.Add add) {
-        text.append('+').append(add.member().nodeId());
-      } else if (step instanceof MembershipChange.Remove remove) {
-        text.append('-').append(remove.nodeId());
-      } else if (step instanceof MembershipChange.Replace replace) {
-        text.append('-').append(replace.nodeId()).append('+').append(replace.by().nodeId());
-      }
-    }
-    return text.toString();
+  private static String describe(MembershipChange step) {
+    return switch (step) {
+      case MembershipChange.Add(Member added) -> "+" + added.nodeId();
+      case MembershipChange.Remove(int node) -> "-" + node;
+      case MembershipChange.Replace(int node, Member by) -> "-" + node + "+" + by.nodeId();
+    };
   }
 }

@@ -1,5 +1,6 @@
 package io.github.skywalker.machine;
 
+import com.google.protobuf.CodedOutputStream;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.RequestId;
@@ -14,8 +15,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Encodes and decodes values. A value is a format version, a {@linkplain Value.Kind#code() kind},
- * and then
+ * Encodes and decodes values. A value is a format version, a {@linkplain Value.Kind#code kind}, and
+ * then
  *
  * <ul>
  *   <li>for a batch: in format 3 the marks, from format 2 on the time, and then runs of entries
@@ -66,7 +67,7 @@ final class ValueCodec {
   private ValueCodec() {}
 
   static Value noop() {
-    return new Value(Value.Kind.NOOP, new byte[] {FORMAT, Value.Kind.NOOP.code()}, 0, null);
+    return new Value(Value.Kind.NOOP, new byte[] {FORMAT, Value.Kind.NOOP.code}, 0, null);
   }
 
   /** Reads the kind and the time of a valid value. */
@@ -139,7 +140,7 @@ final class ValueCodec {
     byte format = isExtended ? FORMAT_WITH_TIME : FORMAT;
     int bits = (marks.isFormat9() ? FORMAT_9 : 0) | (marks.lacksFeed() ? LACKS_FEED : 0);
     out.put((byte) ((isMarked ? FORMAT_WITH_MARKS : format) | bits));
-    out.put(Value.Kind.BATCH.code());
+    out.put(Value.Kind.BATCH.code);
     if (isMarked) {
       putMarks(out, marks);
     }
@@ -223,23 +224,27 @@ final class ValueCodec {
     byte[] buffer = new byte[size];
     ByteWriter out = new ByteWriter(buffer);
     out.put(FORMAT);
-    out.put(Value.Kind.CHANGE.code());
+    out.put(Value.Kind.CHANGE.code);
     out.putVarint(change.expected());
     out.putVarint(change.node());
     out.putVarint(change.boot());
     out.putVarint(change.number());
     out.putVarint(change.steps().size());
     for (MembershipChange step : change.steps()) {
-      if (step instanceof MembershipChange.Add add) {
-        out.put((byte) 0);
-        put(out, add.member());
-      } else if (step instanceof MembershipChange.Remove remove) {
-        out.put((byte) 1);
-        out.putVarint(remove.nodeId());
-      } else if (step instanceof MembershipChange.Replace replace) {
-        out.put((byte) 2);
-        out.putVarint(replace.nodeId());
-        put(out, replace.by());
+      switch (step) {
+        case MembershipChange.Add(Member added) -> {
+          out.put((byte) 0);
+          put(out, added);
+        }
+        case MembershipChange.Remove(int node) -> {
+          out.put((byte) 1);
+          out.putVarint(node);
+        }
+        case MembershipChange.Replace(int node, Member by) -> {
+          out.put((byte) 2);
+          out.putVarint(node);
+          put(out, by);
+        }
       }
     }
     return new Value(Value.Kind.CHANGE, Arrays.copyOf(buffer, out.position()), 0, change);
@@ -256,7 +261,7 @@ final class ValueCodec {
     byte[] buffer = new byte[64];
     ByteWriter out = new ByteWriter(buffer);
     out.put(mastership.tokenBase() == 0 ? FORMAT : FORMAT_WITH_TIME);
-    out.put(Value.Kind.MASTER.code());
+    out.put(Value.Kind.MASTER.code);
     out.putVarint(mastership.node());
     out.putVarint(mastership.leaseNanos());
     out.putVarint(mastership.ballot().epoch());
@@ -296,7 +301,7 @@ final class ValueCodec {
 
   private static Value.Kind kindOf(byte code) {
     for (Value.Kind kind : KINDS) {
-      if (kind.code() == code) {
+      if (kind.code == code) {
         return kind;
       }
     }
@@ -426,8 +431,7 @@ final class ValueCodec {
 
   /** Returns how many bytes {@link ByteWriter#putVarint} writes. */
   private static int size(long number) {
-    int bits = Long.SIZE - Long.numberOfLeadingZeros(number | 1);
-    return (bits + 6) / 7;
+    return CodedOutputStream.computeUInt64SizeNoTag(number);
   }
 
   private static long get(ByteReader in) {

@@ -20,7 +20,9 @@ final class ValueOutputs implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ValueOutputs.class);
 
   private final SpillStore store;
-  private final boolean hasCallers;
+
+  /** Whether a caller may get the arrays of the outputs, and change them. */
+  final boolean hasCallers;
 
   /** The oldest output first; null until there is one. */
   private @Nullable ArrayDeque<HeldBytes> held;
@@ -47,11 +49,6 @@ final class ValueOutputs implements AutoCloseable {
   FeedPass own(FeedPass pass) {
     messages = pass;
     return pass;
-  }
-
-  /** Returns whether a caller may get the arrays of the outputs, and change them. */
-  boolean hasCallers() {
-    return hasCallers;
   }
 
   /** Returns {@link HeldBytes} in place of a large array, and any other output as it is. */

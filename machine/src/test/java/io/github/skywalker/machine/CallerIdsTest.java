@@ -90,7 +90,7 @@ final class CallerIdsTest {
   @Test
   @Tag("extended")
   void aBusyGroupRefusesNewKeysAndForgetsNoneEarly() throws IOException {
-    for (int i = 0; i < RequestKeys.MAX_KEYS; i++) {
+    for (int i = 0; i < CallerIds.MAX_KEYS; i++) {
       assertNull(sendKey("key " + i, COMMAND));
     }
     loadCheckpoint();

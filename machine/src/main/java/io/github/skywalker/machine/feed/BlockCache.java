@@ -22,9 +22,6 @@ public final class BlockCache {
   /** The blocks that could not be written. They are not in this cache, and have their own bound. */
   final UnwrittenEvents unwritten = new UnwrittenEvents();
 
-  /** Creates an empty cache. */
-  public BlockCache() {}
-
   synchronized @Nullable EventBlock get(Object key) {
     return blocks.get(key);
   }

@@ -2,6 +2,8 @@ package io.github.skywalker.machine.feed;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.FeedPosition;
@@ -12,8 +14,9 @@ import io.github.skywalker.proto.StoredEvent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,7 +64,7 @@ public final class EventLog {
 
   /** Returns the position before the oldest event. */
   public synchronized EventPosition oldest() {
-    return segments.isEmpty() ? tail.after() : segments.get(0).after;
+    return segments.isEmpty() ? tail.after : segments.get(0).after;
   }
 
   /** Like {@link #oldest}, without the events that stay only for present subscribers. Rule O15. */
@@ -134,13 +137,13 @@ public final class EventLog {
   private void cutTail(FeedOptions options) {
     EventBlock block = tail.block();
     long millis = block.getEvents(0).getMillis();
-    EventSegment last = segments.isEmpty() ? null : segments.get(segments.size() - 1);
+    EventSegment last = segments.isEmpty() ? null : segments.getLast();
     // The count bounds the small files while a consumer holds old events back.
     if (last == null
         || last.bytes >= segmentLimit(options)
         || (millis - last.firstMillis > options.keptTime().toMillis() / SEGMENTS
             && segments.size() < 4 * SEGMENTS)) {
-      last = new EventSegment(tail.after(), millis);
+      last = new EventSegment(tail.after, millis);
       segments.add(last);
     }
     last.add(block);
@@ -231,12 +234,8 @@ public final class EventLog {
 
   /** A consumer that has lost events holds none back: it must read the state again. */
   private static boolean isHeld(EventPosition after, long last, Iterable<EventPosition> consumers) {
-    for (EventPosition consumer : consumers) {
-      if (consumer.getNumber() >= after.getNumber() && consumer.getNumber() < last) {
-        return true;
-      }
-    }
-    return false;
+    return Streams.stream(consumers)
+        .anyMatch(each -> each.getNumber() >= after.getNumber() && each.getNumber() < last);
   }
 
   /** Returns the size of the oldest segments that no consumer needs. Thread: any. */
@@ -293,7 +292,7 @@ public final class EventLog {
    * Returns null if the event is deleted, or {@link #load} must be called first.
    */
   public synchronized @Nullable EventBlock blockAfter(long number) {
-    if (number >= tail.after().getNumber()) {
+    if (number >= tail.after.getNumber()) {
       return tail.block();
     }
     EventSegment segment = segmentAfter(number);
@@ -308,22 +307,14 @@ public final class EventLog {
   }
 
   private @Nullable EventSegment segmentAfter(long number) {
-    return number < oldest().getNumber() || number >= tail.after().getNumber()
+    return number < oldest().getNumber() || number >= tail.after.getNumber()
         ? null
         : segments.get(firstAbove(number, segments, EventSegment::last));
   }
 
-  private static <T> int firstAbove(long number, List<T> sorted, ToLongFunction<T> last) {
-    int low = 0;
-    for (int high = sorted.size() - 1; low < high; ) {
-      int middle = (low + high) >>> 1;
-      if (last.applyAsLong(sorted.get(middle)) > number) {
-        high = middle;
-      } else {
-        low = middle + 1;
-      }
-    }
-    return low;
+  private static <T> int firstAbove(long number, List<T> sorted, Function<T, Long> last) {
+    int found = Collections.binarySearch(Lists.transform(sorted, last::apply), number + 1);
+    return found < 0 ? ~found : found;
   }
 
   /** Reads some events after a number into the cache, if they are kept. Waits for the disk. */

@@ -29,7 +29,9 @@ final class EventTail {
     @Nullable EventBlock block;
   }
 
-  private final EventPosition after;
+  /** The position before the first event. */
+  final EventPosition after;
+
   private EventPosition newest;
   private long firstMillis;
   private int bytes;
@@ -44,11 +46,6 @@ final class EventTail {
   EventTail(EventPosition after) {
     this.after = after;
     this.newest = after;
-  }
-
-  /** Returns the position before the first event. */
-  EventPosition after() {
-    return after;
   }
 
   EventPosition newest() {

@@ -6,10 +6,8 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.WireFormat;
 import io.github.skywalker.proto.FeedImage;
 import io.github.skywalker.proto.MessageImage;
-import io.github.skywalker.proto.MessageResult;
 import io.github.skywalker.proto.ReceivedMessages;
 import io.github.skywalker.proto.SentMessages;
-import io.github.skywalker.proto.WaitingMessage;
 import io.github.skywalker.util.Checksum;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -45,24 +43,16 @@ public final class HeldMessages implements AutoCloseable {
 
     long size() throws IOException {
       long[] size = {state.getSerializedSize()};
-      elements.visit(
-          0,
-          (label, array) -> {
-            size[0] += fieldSize(elementField, encoder.apply(label, array).length);
-            return true;
-          });
+      elements.forEach(
+          (label, array) -> size[0] += fieldSize(elementField, encoder.apply(label, array).length));
       return size[0];
     }
 
     void writeTo(CodedOutputStream out, long size) throws IOException {
       beginField(out, field, size);
       state.writeTo(out);
-      elements.visit(
-          0,
-          (label, array) -> {
-            out.writeByteArray(elementField, encoder.apply(label, array));
-            return true;
-          });
+      elements.forEach(
+          (label, array) -> out.writeByteArray(elementField, encoder.apply(label, array)));
     }
   }
 
@@ -78,28 +68,16 @@ public final class HeldMessages implements AutoCloseable {
     MessageImage.Builder outline = bare.clone();
     for (int row = 0; row < commands.size(); row++) {
       SentMessages.Builder sent = outline.getSentBuilder(row);
-      commands
-          .get(row)
-          .visit(
-              0,
-              (instance, queued) -> {
-                sent.addWaiting(
-                    WaitingMessage.newBuilder()
-                        .setInstance(instance)
-                        .setChecksum(Checksum.of(QueuedMessage.command(queued))));
-                return true;
-              });
+      PackedQueue waiting = commands.get(row);
+      waiting.forEach((instance, queued) ->
+          sent.addWaitingBuilder()
+              .setInstance(instance)
+              .setChecksum(Checksum.of(QueuedMessage.command(queued))));
     }
     for (int row = 0; row < results.size(); row++) {
       ReceivedMessages.Builder received = outline.getReceivedBuilder(row);
-      results
-          .get(row)
-          .visit(
-              0,
-              (label, result) -> {
-                received.addResults(MessageResult.parseFrom(result).toBuilder().clearOutput());
-                return true;
-              });
+      PackedQueue encoded = results.get(row);
+      encoded.forEach((_, result) -> received.addResultsBuilder().mergeFrom(result).clearOutput());
     }
     return outline.build();
   }

@@ -198,7 +198,7 @@ final class PackedQueue {
 
   void removeLast() {
     if (!loose.isEmpty()) {
-      looseBytes -= loose.remove(loose.size() - 1).length;
+      looseBytes -= loose.removeLast().length;
     } else {
       Pack pack = packs.removeLast();
       if (pack.end - pack.first > 1) {
@@ -213,6 +213,20 @@ final class PackedQueue {
   private void drop(Pack pack) {
     pack.content.release();
     loaded = null;
+  }
+
+  /** Like a {@link Visitor} that takes all arrays. */
+  interface Receiver {
+    void take(long label, byte[] array) throws IOException;
+  }
+
+  void forEach(Receiver receiver) throws IOException {
+    visit(
+        0,
+        (label, array) -> {
+          receiver.take(label, array);
+          return true;
+        });
   }
 
   /** Passes the arrays from an index on, with one pack at a time on the heap. */

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The events and messages of the value that is being executed. Thread: apply loop. */
@@ -131,15 +132,8 @@ final class PendingEffects implements Effects {
     } else if (isSealed || !sent.reserve(group, length, full.contains(group))) {
       return false;
     }
-    add(
-        outboxes.computeIfAbsent(group, name -> new Outbox(name, sent.newQueue())),
-        queued,
-        requiredVersion);
-    return true;
-  }
-
-  private void add(Outbox outbox, byte[] queued, int requiredVersion) {
-    messages.add(new Message(savepoint(), outbox, QueuedMessage.length(queued), requiredVersion));
+    Outbox outbox = outboxes.computeIfAbsent(group, name -> new Outbox(name, sent.newQueue()));
+    messages.add(new Message(savepoint(), outbox, length, requiredVersion));
     looseBytes -= outbox.commands.looseBytes();
     outbox.commands.add(0, queued);
     looseBytes += outbox.commands.looseBytes();
@@ -147,6 +141,7 @@ final class PendingEffects implements Effects {
       outboxes.values().forEach(each -> each.commands.settle());
       looseBytes = 0;
     }
+    return true;
   }
 
   @Override
@@ -158,8 +153,8 @@ final class PendingEffects implements Effects {
   public void rollBack(int savepoint) {
     requireExecution();
     Objects.checkFromToIndex(0, savepoint, savepoint());
-    while (!messages.isEmpty() && messages.get(messages.size() - 1).index >= savepoint) {
-      Message dropped = messages.remove(messages.size() - 1);
+    while (!messages.isEmpty() && messages.getLast().index >= savepoint) {
+      Message dropped = messages.removeLast();
       sent.release(dropped.outbox.target, dropped.length);
       dropped.outbox.commands.removeLast();
     }
@@ -183,24 +178,20 @@ final class PendingEffects implements Effects {
     if (messages.stream().mapToLong(Message::length).sum() > Math.max(0, maxBytes)) {
       return Optional.empty();
     }
-    Map<String, List<Message>> byTarget = new TreeMap<>();
-    for (Message message : messages) {
-      byTarget.computeIfAbsent(message.outbox.target, _ -> new ArrayList<>()).add(message);
-    }
+    Map<String, List<Message>> byTarget =
+        messages.stream().collect(Collectors.groupingBy(each -> each.outbox.target));
     List<DeferredMessage> all = new ArrayList<>();
-    for (List<Message> ofTarget : byTarget.values()) {
+    for (List<Message> ofTarget : new TreeMap<>(byTarget).values()) {
       Outbox outbox = ofTarget.getFirst().outbox;
       Iterator<Message> next = ofTarget.iterator();
       outbox.commands.requireKept();
-      outbox.commands.visit(
-          0,
-          (_, queued) ->
-              all.add(
-                  DeferredMessage.newBuilder()
-                      .setShards(MessageRoutes.shardsOf(outbox.target))
-                      .setMessage(QueuedMessage.toProto(0, queued))
-                      .setRequiredVersion(next.next().requiredVersion)
-                      .build()));
+      outbox.commands.forEach((_, queued) ->
+          all.add(
+              DeferredMessage.newBuilder()
+                  .setShards(MessageRoutes.shardsOf(outbox.target))
+                  .setMessage(QueuedMessage.toProto(0, queued))
+                  .setRequiredVersion(next.next().requiredVersion)
+                  .build()));
     }
     return Optional.of(all);
   }

@@ -24,27 +24,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: any for reading, apply loop for changes. Guarded by this object.
  */
 public final class ReceivedTable {
-  /** The result of a message that is not in the table yet. Its output may wait on the disk. */
-  public static final class Result {
-    /** All fields except the output. */
-    private final MessageResult bare;
-
-    private final HeldBytes output;
-
-    private Result(MessageResult bare, HeldBytes output) {
-      this.bare = bare;
-      this.output = output;
-    }
+  /**
+   * The result of a message that is not in the table yet.
+   *
+   * @param bare all fields except the output
+   * @param output may wait on the disk. Its owner must release it.
+   */
+  public record Result(MessageResult bare, HeldBytes output) {
 
     private MessageResult read() throws IOException {
       return output.length() == 0
           ? bare
           : bare.toBuilder().setOutput(UnsafeByteOperations.unsafeWrap(output.read())).build();
-    }
-
-    /** Frees the output. */
-    public void release() {
-      output.release();
     }
   }
 
@@ -120,7 +111,7 @@ public final class ReceivedTable {
     SpillStore.requireKept(result.output);
     Sender sender = requireNonNull(senders.get(step.getAnswered().getSender()));
     byte[] encoded = result.read().toByteArray();
-    result.release();
+    result.output.release();
     if (step.getNumber() > sender.answered) {
       if (!sender.results.equals(extended)) {
         settle();

@@ -44,17 +44,13 @@ public final class SentTable {
   /** The backlog to one of the {@link FullTargets}. Rule O9. */
   private static final long FULL_TARGET_BYTES = 1 << 10;
 
-  private static final class Target {
-    /** All fields except the waiting messages. */
-    final SentMessages.Builder state;
-
-    /** The {@link QueuedMessage}s without a reply, labelled with their instances. */
-    final PackedQueue waiting;
-
-    Target(SentMessages.Builder state, PackedQueue waiting) {
-      this.state = state;
-      this.waiting = waiting;
-    }
+  /**
+   * The row of one target.
+   *
+   * @param state all fields except the waiting messages
+   * @param waiting the {@link QueuedMessage}s without a reply, labelled with their instances
+   */
+  private record Target(SentMessages.Builder state, PackedQueue waiting) {
 
     SentMessages read(int messages, long maxBytes) throws IOException {
       SentMessages.Builder first = state.clone();
@@ -252,18 +248,13 @@ public final class SentTable {
     source.state.clearRequired();
     long[] number = {before.getAnswered()};
     try {
-      messages.visit(
-          0,
-          (label, queued) -> {
-            String to =
-                QueuedMessage.keys(queued)
-                    .map(keys -> routes.resolve(via, keys.target()))
-                    .orElse(from);
-            release(from, QueuedMessage.length(queued));
-            long next = to.equals(from) || !oldRows.contains(to) ? label : instance;
-            changed.add(append(to, next, queued, requiredVersion(before, ++number[0])));
-            return true;
-          });
+      messages.forEach((label, queued) -> {
+        String to =
+            QueuedMessage.keys(queued).map(keys -> routes.resolve(via, keys.target())).orElse(from);
+        release(from, QueuedMessage.length(queued));
+        long next = to.equals(from) || !oldRows.contains(to) ? label : instance;
+        changed.add(append(to, next, queued, requiredVersion(before, ++number[0])));
+      });
       for (Target row : changed) {
         row.waiting.requireKept();
       }
