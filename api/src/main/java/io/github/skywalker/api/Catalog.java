@@ -95,6 +95,17 @@ public interface Catalog {
    * shards are split one after the other, and the requests to each one wait for a moment. A
    * repetition after the end doubles the number again; {@link #beginSplit} with a count does not.
    *
+   * <p>The pause of a shard includes the replies to the messages that it has sent. If they take
+   * over 0.4 s, the shard tries again, with pauses of up to 3.2 s. The health warns while a message
+   * gets no reply. For a state in memory, the pause also includes writing and loading a checkpoint.
+   * On RocksDB, the new shards share the files of the former one.
+   *
+   * <p>Each key keeps the order of its calls and events, and the positions of subscribers stay
+   * valid. A cluster that is restored from a backup during a split finishes that split. The name of
+   * a former shard gives {@link Status#INVALID_NODE} to requests, and {@code NO_GROUP} to messages.
+   * That shard is deleted after a minute, with the default lease. Each new shard deletes the rows
+   * of the other one in the background.
+   *
    * @return the new number, when all new shards serve. The future has no timeout. It fails like
    *     that of {@link #beginSplit}, and a split that has begun continues nevertheless.
    * @throws IllegalArgumentException if shards cannot have this name
@@ -163,6 +174,12 @@ public interface Catalog {
   /**
    * Converts a static group to a managed one. It keeps its id, members and data, and continues to
    * serve. Call it on a member, when all members have joined the cluster.
+   *
+   * <p>Its wanted number of replicas is the present number of members, and its followers lose their
+   * copies. To convert all groups before any replica moves, call {@link #pauseMoves} first. While a
+   * node has the static options of the group, it opens the group with them at each start, unless
+   * the group has left the node. Groups that are not converted stay static, and are never moved,
+   * not even by {@link #drain}.
    *
    * @param group the id of the group
    * @param name its name from now on

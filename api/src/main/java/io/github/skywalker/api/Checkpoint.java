@@ -47,6 +47,12 @@ public interface Checkpoint {
    * <p>Return false to state that each checkpoint is readable and complete, because your own tests
    * show that. A faulty checkpoint then replaces the log. The result must not change. Default:
    * true. Thread: any.
+   *
+   * <p>A trial in memory lasts as long as writing the checkpoint, loading it, and computing two
+   * digests. With a checkpoint above 1 MiB, or after a trial of more than a second, the replicas
+   * take turns, and a master first hands over. Such a trial also waits while a member is down,
+   * unless an operator, the bound of the log or the disk needs it. After a failed one, the replica
+   * builds its state again from its last checkpoint and the log.
    */
   default boolean needsTrial() {
     return true;
@@ -70,6 +76,9 @@ public interface Checkpoint {
    * Estimates the heap that {@link #restore} needs for the files of an import, which is refused
    * beforehand if the heap is too small. It is not called for a machine that stores its own state.
    * Thread: the loop of imports.
+   *
+   * <p>The states may fill two thirds of the heap of a member, together with its other groups.
+   * Garbage does not count, unless the JVM ignores {@code System.gc()}.
    *
    * @param fileBytes the size of all files, which is the default
    * @throws IOException if the files cannot be read
@@ -112,6 +121,8 @@ public interface Checkpoint {
      * Writes the state to files. It is called once, while the machine continues to execute. Thread:
      * checkpoint loop; in a {@linkplain #needsTrial trial}, the apply loop.
      *
+     * <p>A checkpoint has at most 10,000 files.
+     *
      * @param directory an empty directory that belongs to the library; only regular files and
      *     directories may be created in it
      * @throws IOException if the state cannot be written; the library deletes the directory
@@ -130,6 +141,9 @@ public interface Checkpoint {
      * the background. If it is damaged, {@link Checkpoint#restore} is called with a checkpoint of
      * another node. So {@code restore} must not keep an own file in place of one with the same
      * name.
+     *
+     * <p>The node checks that such files are unchanged before it deletes a part of the log. After a
+     * change, the group takes no more checkpoints and keeps its log, and the health has a warning.
      *
      * @param name the path of the file below the directory, with {@code /} between its parts
      * @return false by default

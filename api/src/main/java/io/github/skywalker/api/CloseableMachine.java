@@ -31,6 +31,9 @@ public interface CloseableMachine extends StateMachine {
    * #machineId}. Thread: any thread of the node, or the caller of a start or creation that fails.
    * The call sees the effects of all earlier calls, and may block.
    *
+   * <p>The machines of a group are closed in the reverse order of their addition. A replica that
+   * only stops keeps its machines open.
+   *
    * @throws Exception if that fails. The node logs it, and does not repeat the call.
    */
   void close() throws Exception;

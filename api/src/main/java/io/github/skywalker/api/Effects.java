@@ -5,6 +5,26 @@ package io.github.skywalker.api;
  * part of the replicated state, so a machine must make the same calls on all replicas. All arrays
  * are copied.
  *
+ * <p>A message stays in the state of its sender until the reply. That backlog has these limits:
+ *
+ * <ul>
+ *   <li>A group can have 32 MiB. One target can have 4 MiB of that, or only 128 KiB while the total
+ *       exceeds 16 MiB. A message counts with the name of its target and 128 bytes more.
+ *   <li>A node can exceed {@link NodeOptions#maxBacklogBytes}, so leave heap and disk beyond it.
+ *       The bound takes effect only with the next heartbeat, and each group may still send 1 KiB to
+ *       a full target. A replica that catches up or moves brings its whole backlog, and a group
+ *       that has stopped or lost its majority does not count.
+ *   <li>Messages that wait for a version count towards the backlog of their target, for all
+ *       senders. So raise the version of the target first.
+ *   <li>Several failed targets can use up a node's memory for deliveries. Other messages then wait
+ *       until these targets have a master again, or until their deliveries time out after 10 s,
+ *       which can recur. Raise {@code maxBacklogBytes} for that.
+ *   <li>Each pair of a sender and a target takes heap. A backup or recovery also holds a small
+ *       entry for each waiting message, so do not back up while millions wait.
+ *   <li>A checkpoint fails while the unanswered messages and the undelivered replies of its group
+ *       exceed 1,792 MiB. The replies to one sender can take 8 MiB.
+ * </ul>
+ *
  * <p>Thread: apply loop, and only during the call of the machine that has received this object.
  */
 public interface Effects {
@@ -39,6 +59,9 @@ public interface Effects {
   /**
    * Sends a command to a managed group. Its machine executes the command exactly once, after the
    * earlier ones of this group. Then this machine gets an execution with a {@link Execution#reply}.
+   *
+   * <p>If an operator skips the present command, the messages that a minority has delivered for it
+   * are not recalled. Skipping a reply drops that reply.
    *
    * @param group the name of the target. Any text is allowed up to {@link
    *     Catalog#MAX_NAME_CHARACTERS}.

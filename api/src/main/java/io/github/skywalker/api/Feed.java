@@ -12,6 +12,10 @@ import java.util.concurrent.Flow;
  * <p>By default, a subscription begins after the newest event, at a moment shortly after the call.
  * A group that is created later is followed from its first event.
  *
+ * <p>About 1 MiB of events waits in the process of a slow subscriber. On a node, the subscriptions
+ * of all clients can take {@link NodeOptions#maxPendingBytes}: about 400 bytes and the prefix for
+ * each followed group. Further ones use other replicas or wait, and the node warns once.
+ *
  * <p>Immutable: the methods that return a feed return a copy. Thread: any. No method blocks.
  * Programs do not implement this interface; later versions add methods.
  */
@@ -43,6 +47,26 @@ public interface Feed extends Flow.Publisher<FeedEvent> {
    * consumer has followed in a former group, gives {@link FeedException.Reason#HISTORY_CHANGED}
    * until the next commit. A newer subscription with this name ends this one with {@link
    * FeedException.Reason#REPLACED}.
+   *
+   * <p>If a consumer follows a type, groups that are created later also keep their events for it,
+   * until it is removed from all groups. A restore can lose the consumer itself, so a new consumer
+   * also gets the notices of a restore or recovery. These have limits:
+   *
+   * <ul>
+   *   <li>A restored cluster cannot tell a new group from one with the name of a lost group, so it
+   *       only calls {@link FeedListener#onDeleted}, also for the consumer of one group. A cluster
+   *       that is founded again knows nothing of former groups. To be independent of both, store
+   *       the positions with the data, and subscribe {@link #after} them.
+   *   <li>The catalog keeps 20,000 deletions for consumers that are down. Beyond that, a consumer
+   *       of a type gets {@link FeedListener#onUnknownDeletions}, and a new group with such a name
+   *       gives {@code HISTORY_CHANGED}. Rarely, another new group does too. So remove unused
+   *       consumers.
+   *   <li>If a {@link ClientPolicy} lets a client follow only some groups of the type, a new group
+   *       keeps no events for its consumer until the client has seen that group. Keep events for
+   *       longer than the consumer is down, or grant {@link ClientPolicy#ALL_GROUPS}.
+   *   <li>In a static group without a master, a consumer does not notice a recovery from nodes that
+   *       have neither a checkpoint of the group nor a position of the consumer in format 9.
+   * </ul>
    *
    * @throws IllegalArgumentException if the name is invalid; see {@link Catalog#checkName}
    */

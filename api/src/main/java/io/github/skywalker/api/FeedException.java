@@ -13,20 +13,28 @@ public final class FeedException extends RuntimeException {
 
     /**
      * The position is not in the history of the group, which was restored, recovered or created
-     * again. Discard the data that came from the group, and read its state again.
+     * again. Discard the data that came from the group, and read its state again. If none of these
+     * has happened and no key was {@linkplain FeedListener#onRestored restored}, the machine emits
+     * different events on different replicas.
      */
     HISTORY_CHANGED,
 
-    /** The group does not exist, or was deleted. */
+    /** The group does not exist, or was deleted. A subscription by id also ends at a recovery. */
     NO_GROUP,
 
-    /** The group has no feed, or the node does not allow the subscription. */
+    /**
+     * The group has no feed, the node does not allow the subscription, or the query of a mirror has
+     * failed.
+     */
     REFUSED,
 
     /** The node or client of the subscriber was closed. */
     CLOSED,
 
-    /** A newer subscription has the name of the consumer, and continues from its last commit. */
+    /**
+     * A newer subscription has the name of the consumer, and continues from its last commit. This
+     * ends the whole subscription, without {@link FeedListener#onError}.
+     */
     REPLACED
   }
 

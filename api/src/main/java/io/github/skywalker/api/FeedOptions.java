@@ -5,6 +5,10 @@ import java.time.Duration;
 /**
  * The options of the feed of a group. Immutable: each {@code with…} method returns a copy.
  *
+ * <p>Events are deleted in whole files, so somewhat more are kept. Their space is free when the
+ * checkpoints have been replaced. Below the {@code sinceVersion}, subscriptions and messages to the
+ * group wait, and a replica with the former machine refuses subscriptions.
+ *
  * @param sinceVersion the {@link Execution#version} from which the machine has its feed. Below it,
  *     the machine gets {@link Effects#NONE}, and no messages. Default: 0. <b>If groups exist
  *     already, raise {@link StateMachine#version} and name it here.</b> Never change it afterwards.

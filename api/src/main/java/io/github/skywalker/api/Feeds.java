@@ -24,6 +24,8 @@ public interface Feeds {
   /**
    * Returns the feed of all managed groups of a type, including later ones.
    *
+   * <p>Finding the groups needs a majority of the catalog.
+   *
    * @throws IllegalArgumentException if no type can have this name
    */
   Feed type(String type);

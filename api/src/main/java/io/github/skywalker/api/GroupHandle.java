@@ -145,6 +145,11 @@ public interface GroupHandle {
    *
    * <p>The call reserves nothing, so other callers or a very large value can still cause a refusal.
    * A proposal without room is not refused for that reason alone.
+   *
+   * <p>A node or client needs about two seconds of steady load to measure the rate of a group.
+   * Until then, it admits a burst up to its limits, and cancels the proposals that miss their
+   * deadline. When it detects an overload, it refuses further proposals to the group until nearly
+   * all waiting ones have ended.
    */
   boolean hasRoom();
 

@@ -186,6 +186,9 @@ public final class GroupOptions {
    * with another value could help to elect a second master while the lease of the first one is
    * live.
    *
+   * <p>Without a master, the role of the proposer does not move away from a cut link. A node that
+   * cannot reach the proposer is unready.
+   *
    * <p>Default: true. Set it to false if the application never needs to know the master.
    */
   public boolean useMaster() {

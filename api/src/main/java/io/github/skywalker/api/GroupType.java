@@ -23,6 +23,13 @@ public interface GroupType {
    * It is repeated at each start of the node, unless the group is deleted, and the node has run for
    * two minutes after a call that has returned. Thread: as for {@link #configure}.
    *
+   * <p>It is called when the group is deleted or leaves the node, and before {@link #configure}
+   * when the replica is rebuilt. For a replica that is set aside, it is called when you have
+   * deleted its directory. It is not called when the node closes, or when a replica tries again
+   * after an exception. Delete all files before you return, and name them after the id of the
+   * group. A call that takes more than 30 s is a warning in the health, as is such a call of {@link
+   * #configure}.
+   *
    * @param group the id of the group
    * @throws Exception if that fails. The node logs it.
    */

@@ -12,6 +12,17 @@ import java.util.Optional;
  * a reference to it: read the state with {@link QueryMachine#query}. The node closes each {@link
  * CloseableMachine} that it has got.
  *
+ * <p>The machines must not share their state. A node stops a replica whose new machine already has
+ * the state of another group, or changes before its first command. It misses a sharing that neither
+ * a digest nor the size of a {@link StreamCheckpoint} shows.
+ *
+ * <p>The same holds for an object that is passed in place of a supplier. Create a new one for each
+ * replica and each start, because a used one could execute commands twice. A node takes a used
+ * object only if a checkpoint resets it, if it stores its own state for that group, or if its
+ * {@link MachineScope} allows that. A new object whose first state equals the present state of
+ * another group looks like one that shares this state, so use a supplier if groups begin with
+ * different states.
+ *
  * <p>Thread: any.
  */
 @FunctionalInterface

@@ -7,6 +7,12 @@ import java.util.Optional;
  * The types of a machine's commands and state in one release. A group stores their description with
  * its {@linkplain StateMachine#version version}, and a release executes the log only if it fits
  * that description. Machines with records or tables need no implementation of their own.
+ *
+ * <p>The description is in the log and in checkpoints, and so in backups. It has the stored names,
+ * so a comparison also finds those that an obfuscator has changed. A new managed group has it
+ * before its first command, and an imported group with its state. A static group has it when its
+ * nodes become ready together. If a founder is down, or the members are evenly divided between two
+ * releases, the group gets it when all members run with the same types.
  */
 public interface MachineTypes {
 

@@ -31,16 +31,23 @@ public record MessageReply(
      */
     OUTPUT_LOST(Status.Fate.APPLIED),
 
-    /** No group has the name. */
+    /** No group has the name. This answer needs a majority of the catalog. */
     NO_GROUP(Status.Fate.NEVER),
 
     /**
      * The target has no machine with a feed, the {@link ClientPolicy} forbids the message, or an
-     * operator has skipped the command there.
+     * operator has skipped the command there. During a rollout, one replica without a feed can
+     * cause this outcome.
      */
     NOT_EXECUTED(Status.Fate.NEVER),
 
-    /** The target was deleted before its reply arrived. It may have executed the command before. */
+    /**
+     * The target was deleted before its reply arrived. It may have executed the command before.
+     *
+     * <p>If a new group gets its name, later messages go to that group. One of them can still get
+     * this outcome, without an execution, if the master of the sender changes before it has noted
+     * the deletion, or is cut off from the catalog.
+     */
     TARGET_DELETED(Status.Fate.UNKNOWN),
 
     /**

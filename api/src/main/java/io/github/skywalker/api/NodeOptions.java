@@ -286,6 +286,10 @@ public final class NodeOptions {
    * sends clients on to the full nodes. While all members run, its log has up to about 32 MiB for
    * each group.
    *
+   * <p>In a static group whose founders are exactly the witness and its seeds, it is a member from
+   * the start. In other groups, it begins as a follower. During a cut between sites with equal
+   * priorities, the master of the first group decides which site leads.
+   *
    * <p>Default: false. Set it on a small third site, beside two sites with full replicas.
    */
   public boolean witness() {

@@ -24,6 +24,10 @@ public interface ProposeCallback {
    * returned or, if that takes long, at the next heartbeat. If the method throws, the exception is
    * logged and has no other effect.
    *
+   * <p>The library refuses only a wait for its own futures and their dependents. With a {@link
+   * NodeOptions#callbackExecutor}, it refuses only a wait for the callback's own group, so another
+   * wait never ends if that executor has one thread or none.
+   *
    * @param result the result
    */
   void done(ProposeResult result);

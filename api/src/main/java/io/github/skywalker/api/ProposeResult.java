@@ -6,6 +6,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a proposal.
  *
+ * <p>The output of an executed command is lost in these cases:
+ *
+ * <ul>
+ *   <li>The caller is a client, or a node that is no member of the group, and the output is neither
+ *       a {@code byte[]} nor null, or exceeds half of {@link NodeOptions#maxFrameBytes}.
+ *   <li>The library has repeated the request after a lost reply, and the output has given way to
+ *       newer ones. For that, a node keeps 16 MiB of outputs above 1 KiB, and 8 MiB of other
+ *       results. Set {@link NodeOptions#maxOutgoingBytes} to at least twice the largest output, so
+ *       that the first reply fits.
+ *   <li>You have repeated a request id, and the output is no {@code byte[]}, exceeds 1 MiB, or has
+ *       given way to newer ones. For that, a node keeps 16 MiB of outputs above 1 KiB. Of other
+ *       results, it keeps 16 MiB for one group, and 32 MiB for all.
+ *   <li>You have repeated a request id after a crash, the machine stores its own state, and the
+ *       output is newer than the last checkpoint. The node then has the newest 16 MiB or 50,000
+ *       outputs of all groups in a file. That file lacks about the last second before a power
+ *       failure, a time with a full disk, and a release before 0.8.0.
+ *   <li>In the same situation, the machine had stored the command, but had not returned its output.
+ *       To avoid that, override {@link StateMachine#executeEach}, and pass all outputs on before
+ *       you store the state. A {@code RocksMachine} has no such moment.
+ * </ul>
+ *
  * @param status the outcome
  * @param instance the instance in which the proposal was executed; 0 if it was not executed, or the
  *     instance is unknown

@@ -18,6 +18,10 @@ import java.util.concurrent.CompletableFuture;
  * questions must contain it too. {@link Catalog#deleteGroup}, {@link Catalog#setReplicas} and
  * {@link Catalog#preferZone} take the name of the shards for all of them.
  *
+ * <p>A call that needs one group, such as {@link GroupHandle#propose}, fails with {@link
+ * Status#INVALID_NODE} for the name of shards. {@link Effects#send} to that name gets {@code
+ * NO_GROUP}; use {@link Effects#sendToKey}.
+ *
  * <p>Thread: any. No method blocks. The futures are completed on the callback thread of the node or
  * client. They fail with {@link NodeException}: with {@link Status#INVALID_NODE} if no shards have
  * this name.
@@ -66,6 +70,10 @@ public interface Shards {
    * cannot use its name, because each commit would skip events of the other key: such a call fails
    * with {@link Status#CONFLICT}, and such a subscription with {@link
    * FeedException.Reason#REFUSED}.
+   *
+   * <p>A consumer of the whole shard with that name replaces the consumer of the key. If the shards
+   * are deleted and created again, either kind gets {@link FeedException.Reason#HISTORY_CHANGED}
+   * until its next commit.
    *
    * @param key any bytes; the array is copied
    */

@@ -20,6 +20,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A machine that holds resources implements {@link CloseableMachine}.
  *
+ * <p>Any call may throw {@link DamagedStateException} if a checksum proves that the machine's files
+ * are damaged, or {@link UnavailableStateException} if the machine must be opened again. The text
+ * of any exception is cut at 1,000 characters, and its control characters are escaped.
+ *
+ * <p>A call that has not returned for 3 s <i>hangs</i>: the health reports it, and a master hands
+ * the group over. After 10 s, the node is unready if the call is no query, and the machines of
+ * another member work. Each such call keeps a thread. A node has 128 spare threads for each apply
+ * loop, and 16 each for captured queries, checkpoints, digests and {@link GroupType}. When all of
+ * one kind hang, the other groups wait.
+ *
  * <p>Thread: apply loop, from the first execution on. {@link #machineId}, {@link #version}, {@link
  * #usesTime} and {@link #storesOwnState} may also be called on other threads. The thread of the
  * apply loop can change, but it never makes two calls at the same time, and each call sees the
@@ -34,6 +44,12 @@ public interface StateMachine {
   /**
    * The id that proposals use to select this machine. It must be at least {@link
    * #FIRST_USER_MACHINE_ID}, which is the default, and unique in the group.
+   *
+   * <p>Within one instance, the first machine of a group executes all its commands, and then the
+   * next one. Proposals to an added machine end with {@link Status#UNAVAILABLE} until the running
+   * members and followers have it. A replica that lacks it halts at its first command, and
+   * continues after a start with the machine. Checkpoints keep the last state of a removed machine,
+   * so a later release can add it again. Never use its id for another machine.
    */
   default int machineId() {
     return FIRST_USER_MACHINE_ID;
@@ -166,6 +182,10 @@ public interface StateMachine {
    * keeps those of one instance within {@link NodeOptions#maxResultBytes}. No caller gets an output
    * before this method has returned.
    *
+   * <p>That bound counts only arrays of more than 1 KiB, and those of {@link #executeAll} only when
+   * it has returned. If the smaller results of all waiting requests exceed the heap, lower {@link
+   * NodeOptions#maxPendingProposals} and {@link NodeOptions#maxPendingReads}.
+   *
    * @param outputs takes one output for each value, in the same order, on the calling thread. It
    *     copies an array at once.
    * @throws Exception as {@link #execute}
@@ -245,6 +265,9 @@ public interface StateMachine {
    * less than a second. A class that only passes the calls on to another machine should pass this
    * call on, too.
    *
+   * <p>In a group with data, this changes the results of commands. So return true only from a new
+   * {@link #version} on.
+   *
    * @param format as in {@link Execution#format}. A node of 0.8.0 calls the other method instead.
    * @return whether the node must call this method again at once. Default: false.
    */
@@ -269,6 +292,9 @@ public interface StateMachine {
    *
    * <p>The feed is stored with checkpoints. So after a crash, such a machine loads the newest
    * checkpoint and executes the log after it, whatever {@link #executedUpTo} returns.
+   *
+   * <p>After {@link Node#close}, it continues from its stored state if it is the only machine of
+   * its group.
    */
   default Optional<FeedOptions> feedOptions() {
     return Optional.empty();
@@ -307,6 +333,9 @@ public interface StateMachine {
    * <p>The result must be an {@link Execution#instance} of this group. If the log of the node ends
    * before it, the replica takes no proposals until it has asked the group, and halts if the group
    * has not reached that instance.
+   *
+   * <p>That happens if you delete the data directory, and keep the files of the machine. Put the
+   * directory back, or move the files away, and restart the node.
    */
   default long executedUpTo() {
     return 0;

@@ -49,6 +49,24 @@ import org.jspecify.annotations.Nullable;
  * <p>A client stays with the cluster that it meets first, and sends no request to a node of another
  * one. A restored backup and a recovered catalog are other clusters: see {@link #followCluster}.
  *
+ * <p>The client keeps dialling the other nodes, uses each direct connection that works, and logs
+ * both changes. It connects again if its node stops, falls silent or loses the majority of the
+ * catalog. It keeps working if all nodes are replaced over time, even while it sends no requests. A
+ * node has these bounds for its clients:
+ *
+ * <ul>
+ *   <li>It stops reading from a client that has 65,536 waiting requests, or 64 MiB of them; in a
+ *       sudden burst at 32,768 or 8 MiB.
+ *   <li>It disconnects a client that sends a malformed frame, or does not read its replies for ten
+ *       seconds.
+ *   <li>The requests above 16 KiB that are still arriving share {@code
+ *       NodeOptions.maxPendingBytes}. It closes a connection that exceeds this, and the client
+ *       repeats its requests.
+ *   <li>The unanswered requests that it relays can take a quarter of {@code
+ *       NodeOptions.maxOutgoingBytes}, and at least 1 MiB. One client, or one group, gets at most
+ *       half of that. Clients repeat further requests until their timeout.
+ * </ul>
+ *
  * <p>Thread: any. A program needs only one client. Its threads are daemons.
  */
 public final class Client implements GroupAccess, AutoCloseable {

@@ -29,6 +29,30 @@ import org.jspecify.annotations.Nullable;
  * <p>Only {@code Void} may be null. The bytes are CBOR, with the names of fields and constants.
  * Creating the codec of a generic type is slow, so keep it in a constant. Thread: any.
  *
+ * <p>The values have this form in CBOR (RFC 8949):
+ *
+ * <ul>
+ *   <li>A record is a map of its fields, sorted by name, without those that have their empty value.
+ *   <li>A value of a sealed interface is a map with one entry, whose key is the simple name of its
+ *       class. An enum is the name of its constant.
+ *   <li>An {@code Optional} is null, or its value. A list is an array, and a set a sorted array. A
+ *       map is an array of pairs, sorted by their keys.
+ *   <li>A {@code boolean}, a {@code String} and a {@code byte[]} are a boolean, a text and bytes.
+ *       An integer or {@code char} is the shortest integer. A {@code float} or {@code double} has
+ *       64 bits.
+ *   <li>A {@code BigInteger} is bytes in two's complement, and a {@code BigDecimal} an array of the
+ *       scale and such bytes. A {@code UUID} is 16 bytes.
+ *   <li>A {@code Duration} is an array of seconds and nanoseconds, and an {@code Instant} the same
+ *       since 1970.
+ *   <li>A {@code LocalDate} is the days since 1970, and a {@code LocalTime} the nanoseconds of the
+ *       day. A {@code LocalDateTime} is an array of both. An {@code OffsetDateTime} adds the offset
+ *       in seconds.
+ * </ul>
+ *
+ * <p>Do not override {@code equals} in a record that is the key of a set or map. A service refuses
+ * an array in such a key, and a record that contains itself without an {@code Optional} or a
+ * collection.
+ *
  * @param <T> the type of the values
  */
 public final class RecordCodec<T> implements Codec<T> {

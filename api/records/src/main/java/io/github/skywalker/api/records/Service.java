@@ -283,7 +283,21 @@ public final class Service {
     return new ServiceShards(this, shards);
   }
 
-  /** Returns the codecs for a {@code TypedMachine} or a {@code RocksMachine}, and for messages. */
+  /**
+   * Returns the codecs for a {@code TypedMachine} or a {@code RocksMachine}, and for messages.
+   *
+   * <p>Such a machine returns {@link #version} as its own, and executes a command like this:
+   *
+   * {@snippet :
+   * protected Result apply(Command<?> command, Execution execution) {
+   *   COUNTERS.requireVersion(command, execution.version());
+   *   if (command instanceof Add add) {
+   *     return COUNTERS.result(add, sums.merge(add.name(), add.amount(), Long::sum));
+   *   }
+   *   throw new RefusedException("unknown command");
+   * }
+   * }
+   */
   public Codecs<Command<?>, Query<?>, Result> codecs() {
     return codecs;
   }

@@ -14,6 +14,19 @@ import java.util.function.Consumer;
  * <p>The new machine always loads such checkpoints. Until it executes a command in a version above
  * {@link #lastVersion}, it also writes them, and has no digest. So both machines can run in one
  * group, and a node can return to the earlier one.
+ *
+ * <p>To replace a machine in a rollout:
+ *
+ * <ol>
+ *   <li>Keep its machine id, and write codecs for its commands, queries and results. {@code
+ *       Codecs.withPrefixes} sets the first bytes of a reply that its clients expect.
+ *   <li>Pass this object to the constructor of the new machine. Keep it in later releases, because
+ *       backups, idle groups and new groups can have such checkpoints.
+ *   <li>Return a higher version than {@link #lastVersion}. In the earlier versions, each command
+ *       must have its earlier effect and output, within the limits of {@link KeyValueStore}.
+ * </ol>
+ *
+ * <p>At its first start, the new machine fills its database from the checkpoint and the log.
  */
 public interface EarlierCheckpoints {
 

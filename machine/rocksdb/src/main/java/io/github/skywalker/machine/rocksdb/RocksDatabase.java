@@ -37,6 +37,11 @@ import org.slf4j.LoggerFactory;
  * UnavailableStateException} is among them, and the files stay. While the disk is full, writes
  * wait.
  *
+ * <p>This is the layer below {@link RocksMachine}, for a machine that has its own cache or its own
+ * format of checkpoints. Such a machine calls {@link #claim}, {@link #commit}, {@link #capture} and
+ * {@link #restore} itself, and {@link #freeDeletedSpace} on a full disk. Its checkpoints need a
+ * {@linkplain Checkpoint#needsTrial trial}, unless it turns that off.
+ *
  * <p>Thread: one at a time, unless a method states otherwise.
  */
 public final class RocksDatabase implements AutoCloseable {

@@ -16,6 +16,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * Opens databases, which share one budget of memory, threads and open files. Create one engine for
  * all groups of a node, and close it after the node. Thread: any.
+ *
+ * <p>With many databases or little disk space, allow for these costs:
+ *
+ * <ul>
+ *   <li>Each database needs about 70 KiB of disk beside its tables, and each of its checkpoints
+ *       about 16 KiB.
+ *   <li>A start opens few databases, unless their machines have wake-ups, or the node has crashed
+ *       after they were written.
+ *   <li>{@link Builder#openFiles} is no strict bound. A database cannot be closed while a digest or
+ *       a query reads its snapshot, or while a full disk prevents its flush. If none can be closed,
+ *       the engine still opens one more in each second.
+ *   <li>A closed database cannot be opened on a full disk, so its replica waits.
+ *   <li>On a busy node, the digest of a large state takes up to twenty times as long. RocksDB keeps
+ *       overwritten values until it ends.
+ *   <li>When the free space runs low, writes slow down to the rate of the compactions, so that the
+ *       checkpoints which free space still fit. Fast writes to hundreds of groups can then be
+ *       refused, even if they only overwrite data that fills a third of the volume.
+ *   <li>A stopped replica and {@code pause-log-cleaner} keep an old checkpoint, and so its tables.
+ *       On a nearly full disk, that delays the compactions of all databases for 10 s, and
+ *       afterwards those of that group.
+ * </ul>
  */
 public final class RocksEngine implements AutoCloseable {
   private final Budget budget;
@@ -33,6 +54,9 @@ public final class RocksEngine implements AutoCloseable {
    * Opens the database in a directory. The database is empty if it is new, or was damaged. If it
    * was closed for being idle, or is new while 16 others are open, its files are opened by the
    * first call that needs them. That call then reports their failures.
+   *
+   * <p>In the test kit, create a machine with {@code directory -> new
+   * Bank(engine.open(directory.resolve("bank")))}.
    *
    * @param directory is created if necessary, and must hold nothing else, because a rebuild deletes
    *     it. The database also uses this path with the suffixes {@code .damaged}, {@code .links},
@@ -209,6 +233,8 @@ public final class RocksEngine implements AutoCloseable {
      * Sets a directory that keeps the native library of RocksDB between starts. Only the first
      * engine of a process loads the library. Default: a temporary file, which a killed process
      * leaves behind.
+     *
+     * <p>Several processes may share the directory.
      */
     public Builder libraryDirectory(Path directory) {
       this.libraryDirectory = requireNonNull(directory, "libraryDirectory");

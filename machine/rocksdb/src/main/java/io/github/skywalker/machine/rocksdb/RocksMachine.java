@@ -159,6 +159,11 @@ public abstract class RocksMachine<C, Q, R>
    * snapshot of the state, and runs on another thread, at the same time as later commands and other
    * queries. So the machine and its codecs must be safe for that. An exception of this method fails
    * the query. Default: false.
+   *
+   * <p>Each such query first writes the waiting changes to RocksDB, so do not choose reads of
+   * single keys. A replica answers these queries one at a time. One that has waited for half of its
+   * timeout is also sent to another replica, and one that outlasts the {@code proposeTimeout} of
+   * its group is a warning in the health.
    */
   protected boolean answersFromSnapshot(Q query) {
     return false;
@@ -228,6 +233,9 @@ public abstract class RocksMachine<C, Q, R>
   /**
    * Returns whether {@link #apply} decides itself which commands are refused while {@link
    * Execution#isDiskFull}. Default: false.
+   *
+   * <p>Otherwise a command that calls {@link KeyValueStore#put} is refused in that time, unless it
+   * also deletes keys and makes the state smaller.
    */
   protected boolean handlesFullDisk() {
     return false;
@@ -505,6 +513,26 @@ public abstract class RocksMachine<C, Q, R>
    * command apply, so do at most some thousand items. The rest gets further calls, with pauses that
    * grow to a second, or at once if {@link #wakeUpStep} asks for them. The changes are stored also
    * on a full disk.
+   *
+   * <p>To let keys expire, keep an index by time, and override three methods:
+   *
+   * {@snippet :
+   * protected Optional<Instant> wakeUpTime(KeyValueReader state) {
+   *   return state.range(EXPIRIES, EXPIRIES_END, 1).stream().findFirst().map(row -> timeOf(row.key()));
+   * }
+   *
+   * protected void wakeUp(Instant time, KeyValueStore state, Effects effects) {
+   *   for (Row due : state.range(EXPIRIES, expiryKey(time.plusMillis(1)), 10_000)) {
+   *     state.delete(due.key());
+   *     state.delete(due.value()); // The key that expires.
+   *   }
+   * }
+   *
+   * public boolean wakeUpStep(Instant time, Effects effects, int format) throws Exception {
+   *   wakeUp(time, effects);
+   *   return wakeUpTime().filter(next -> !next.isAfter(time)).isPresent();
+   * }
+   * }
    *
    * @throws RefusedException drops the changes and effects of this call, and is logged
    * @throws Exception any other exception halts the group, as in {@link StateMachine#execute}

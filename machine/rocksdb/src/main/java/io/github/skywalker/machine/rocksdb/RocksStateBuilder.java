@@ -29,6 +29,8 @@ import org.rocksdb.RocksDBException;
  * <p>The rows may come in any order, and the last value of a key counts. They are sorted in the
  * directory, which needs room for them twice. The heap does not depend on their number. Close the
  * builder before its engine. Not thread-safe.
+ *
+ * <p>It takes about 200 MiB outside the heap.
  */
 public final class RocksStateBuilder implements Closeable {
   /** Computes further rows of one group, such as an index or a digest. */

@@ -38,6 +38,22 @@ import org.jspecify.annotations.Nullable;
  * Runs a {@link TableMachine} with its state in RocksDB. It has the same results and digests as
  * that machine in memory, and also loads its checkpoints. This is the only class that needs the
  * artifact {@code skywalker-rocksdb}. Thread: apply loop.
+ *
+ * <p>A machine in memory cannot load a checkpoint of this class. If such a replica needs one during
+ * a rollout, it stops until its node runs on RocksDB too. The two stores have different costs:
+ *
+ * <ul>
+ *   <li>In memory, commands continue while a checkpoint is written. Until then, the heap also holds
+ *       the former values of the changed rows. Here, a checkpoint links the files of the database.
+ *   <li>Each change updates the digest. So here it first reads the former value, unless its command
+ *       has just read it.
+ *   <li>In memory, a checkpoint is checked against its digest when it is loaded. Here, a pass
+ *       checks the rows of the changed groups every ten minutes, with at most 2.5% of one thread
+ *       for the whole engine. After a difference, the next use of the replica starts a repair, and
+ *       the next start also checks the checkpoint that it loads.
+ *   <li>Here, a group remembers the heads of its 16 last used queues. In further ones, {@link
+ *       Range#first} steps over deleted rows until a compaction removes them.
+ * </ul>
  */
 public final class RocksTableMachine extends RocksMachine<Command<?>, Query<?>, Result> {
   private final TableMachine machine;

@@ -19,6 +19,14 @@ import org.jspecify.annotations.Nullable;
  * the earlier changes of their call. A method throws {@link RefusedException} if a key has a null
  * or exceeds 16 KiB, if a value cannot be encoded, or if the changes of the call exceed 15 MiB.
  *
+ * <p>The fields of a key are integers, {@code float}, {@code double}, {@code boolean}, {@code
+ * String}, {@code byte[]}, {@code UUID}, enums, {@code Instant}, {@code Duration}, {@code
+ * LocalDate}, {@code LocalTime}, {@code LocalDateTime}, or records of these. To sort downwards by a
+ * number, store its negative.
+ *
+ * <p>Among the changes of a call, a row or an entry of an index counts 128 bytes more than its
+ * data. A timer counts three times as much as a row with its key.
+ *
  * <p>Thread: apply loop, and only during a call of the machine. A query can only read.
  *
  * @param <K> the type of the keys

@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * IllegalArgumentException} for a name or a type that is not allowed, or a version that is lower
  * than an earlier one.
  *
+ * <p>A step converts at most 256 rows or 1 MiB, and a group makes at most 100 steps in a second. A
+ * conversion continues after a restart, a move or a restore.
+ *
  * @param <K> the last type of the keys
  * @param <V> the last type of the values; {@code Void} for timers
  */

@@ -62,6 +62,11 @@ import org.jspecify.annotations.Nullable;
  * #machineId} and {@link #feedOptions}. Its other fields must be {@code transient}, or final with a
  * type that is known to hold no state, such as a number, a text, a time or a record of these.
  * Thread: apply loop.
+ *
+ * <p>Such a field can also have an enum, a {@code UUID}, a {@code Pattern}, a logger of SLF4J, a
+ * {@link Service}, a {@code RecordCodec}, {@code Codecs}, a {@link Range}, or an {@code Optional}
+ * of these. A record must not be generic. Static fields, the fields of an enum and captured
+ * variables are not checked, and must hold no state either.
  */
 public abstract class TableMachine extends TypedMachine<Command<?>, Query<?>, Result> {
   private final Declarations declared;
