@@ -59,6 +59,10 @@
         <include>paxos/testkit/src/*/**/scenarios/*.java</include>
         <include>examples/benchmark/src/**/Limit.java</include>
         <include>examples/benchmark/src/main/**/ycsb/*Table.java</include>
+        <include>examples/benchmark/peers/src/test/java/example/New*.java</include>
+        <include>examples/benchmark/peers/src/test/java/example/OldMachine.java</include>
+        <include>examples/saber/src/test/java/example/KafkaRelay.java</include>
+        <include>machine/rocksdb/src/test/java/example/OldDatabase.java</include>
         <include>examples/echo/src/main/**</include>
         <include>examples/journey/src/**/ReplicaReads.java</include>
         <include>examples/journey/src/**/RoutedBatcher.java</include>

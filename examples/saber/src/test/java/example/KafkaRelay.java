@@ -22,7 +22,41 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Copies the events of all groups of a type into a topic. */
+/**
+ * Copies the events of all groups of a type into a topic, each at least once.
+ *
+ * <p>The relay is a consumer with the name of the topic. It commits a position only after Kafka has
+ * confirmed all events up to it. It begins with the first event of each group; if a group has
+ * deleted events, commit a later position before the first start. The nodes need {@code maxClients}
+ * and {@code clientsMaySubscribe}. Do not compact the topic, and do not change its number of
+ * partitions.
+ *
+ * <p>The key of a record is the name of its group, so that the events of a group are in one
+ * partition. Its value is that of the event. The header {@code key} has the key of the event, and
+ * {@code position} a text for {@link FeedPosition#parse}. To process each event once, a reader
+ * stores the number of the last position for each group:
+ *
+ * <ul>
+ *   <li>Skip a record with a number up to the stored one, and process the next one.
+ *   <li>A higher number means that Kafka has lost or deleted records. Load the state of the group
+ *       with {@code GroupFeed.query}, and store the position of the answer.
+ *   <li>A record without a value means that the group was deleted. Discard its data and its number,
+ *       because a new group with that name begins at 1.
+ * </ul>
+ *
+ * <p>While the relay or Kafka is down, each group holds up to {@code FeedOptions.heldBytes} of
+ * events, so watch the lag of the consumer. To end that, call {@code GroupFeed.removeConsumer} for
+ * each group. After a failure, the relay exits with 1:
+ *
+ * <ul>
+ *   <li>After {@code FELL_BEHIND} or {@code HISTORY_CHANGED}, load the state of the group into the
+ *       readers, and commit the position of that answer. If a restore has lost groups, the relay
+ *       ends once, and the readers must discard these groups.
+ *   <li>{@code REPLACED} means that a second relay has started for the topic. Restart only one.
+ *   <li>If an event is too large for Kafka, raise {@code max.request.size} of the producer and
+ *       {@code max.message.bytes} of the topic. An event has up to 2 MiB.
+ * </ul>
+ */
 public final class KafkaRelay implements FeedListener {
   private final Feeds feeds;
   private final Producer<String, byte[]> kafka;

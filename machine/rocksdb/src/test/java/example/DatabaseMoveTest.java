@@ -38,21 +38,12 @@ import org.rocksdb.RocksDB;
 @Tag("extended")
 @Tag("real-time")
 class DatabaseMoveTest {
-  private static final Path MODULE = Path.of(System.getProperty("basedir", "")).toAbsolutePath();
   private static final int ACCOUNTS = 20_000;
 
   @TempDir Path data;
   private final String[] addresses =
       Stream.generate(() -> "127.0.0.1:" + FreePorts.find()).limit(3).toArray(String[]::new);
   private final List<Node> nodes = new ArrayList<>();
-
-  @Test
-  void thePageShowsTheCodeThatThisTestRuns() throws IOException {
-    String source = Files.readString(MODULE.resolve("src/test/java/example/OldDatabase.java"));
-    assertTrue(
-        Files.readString(MODULE.resolve("../../api/docs/move.md"))
-            .contains(source.substring(source.indexOf("class "))));
-  }
 
   @Test
   void threeNodesContinueWithTheDatabaseOfASingleProcess() throws Exception {

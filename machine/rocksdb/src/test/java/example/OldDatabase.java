@@ -21,6 +21,17 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.WALRecoveryMode;
 
+/**
+ * Exports the RocksDB database of a stopped service as the state of a {@code RocksMachine}. After
+ * the import, call {@link #compare} with a query of the new group.
+ *
+ * <p>The machine finds each row under the same key. If the database has several column families,
+ * each key begins with the name of its family and a zero byte.
+ *
+ * <p>The merge operator and the comparator come from the file {@code OPTIONS}. The export throws if
+ * it needs one of your own; set that in the options of {@code families}. It also throws if the end
+ * of the log is torn. In that case, start the former service, and stop it in an orderly way.
+ */
 class OldDatabase {
   interface Rows {
     void put(byte[] key, byte[] value) throws IOException;

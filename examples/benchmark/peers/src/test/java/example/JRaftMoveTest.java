@@ -55,23 +55,6 @@ class JRaftMoveTest {
   private final Map<PeerId, Path> directories = new HashMap<>();
 
   @Test
-  void thePageShowsTheCodeThatThisTestRuns() throws IOException {
-    String page = Files.readString(MODULE.resolve("../../../api/docs/move.md"));
-    for (String name : List.of("OldMachine", "NewMachine")) {
-      String source = sourceOf(name);
-      assertTrue(page.contains(source.substring(source.indexOf("class "))), name);
-    }
-    String service = sourceOf("NewService");
-    String calls =
-        service.substring(service.indexOf("  static Node"), service.indexOf("  public static"));
-    assertTrue(page.contains(calls.stripTrailing().stripIndent()));
-  }
-
-  private static String sourceOf(String name) throws IOException {
-    return Files.readString(MODULE.resolve("src/test/java/example/" + name + ".java"));
-  }
-
-  @Test
   void threeNodesContinueWithTheSnapshotOfARealClusterWhichLaterTakesTheDataBack()
       throws Exception {
     Path snapshot = writeAndTakeSnapshot(newPeers(), KEYS, "key-");

@@ -30,12 +30,11 @@ final class ReleasedManual {
 
   private static final Path FOLDER = Path.of("src/test/resources/released-manual");
 
-  private static final Pattern BLOCK = Pattern.compile("(?ms)^```java\n(.*?)^```$");
+  static final Pattern BLOCK = Pattern.compile("(?ms)^```java\n(.*?)^```$");
   private static final Pattern FIRST_TYPE =
       Pattern.compile("(?m)^(?:public final )?(?:class|record) (\\w+)");
   private static final String PACKAGE = "package example;";
-  private static final List<String> STATEMENTS =
-      List.of("", "", "void run() throws Exception { $ }");
+  static final List<String> STATEMENTS = List.of("", "", "void run() throws Exception { $ }");
 
   /** This block shows a machine of another library. */
   private static final String FOREIGN = "class OldMachine extends StateMachineAdapter";
@@ -60,13 +59,22 @@ final class ReleasedManual {
     return pages;
   }
 
+  /** Returns the source of the class with the reader's variables and code. */
+  static String context() throws IOException {
+    return PACKAGE + Files.readString(FOLDER.resolve("context.txt"));
+  }
+
+  /** Returns the package and the imports of a fragment. */
+  static String header() throws IOException {
+    String context = context();
+    return context.substring(0, context.indexOf("/**")) + "import static example.Context.*;\n";
+  }
+
   /** Returns the sources, by the name of their first type. */
   static Map<String, String> sources() throws IOException {
-    String context = PACKAGE + Files.readString(FOLDER.resolve("context.txt"));
-    String header =
-        context.substring(0, context.indexOf("/**")) + "import static example.Context.*;\n";
+    String header = header();
     Map<String, List<String>> frames = frames();
-    Map<String, String> sources = new TreeMap<>(Map.of("Context", context));
+    Map<String, String> sources = new TreeMap<>(Map.of("Context", context()));
     for (Map.Entry<String, String> page : pages().entrySet()) {
       for (MatchResult block : BLOCK.matcher(page.getValue()).results().toList()) {
         String code = block.group(1);
@@ -86,7 +94,7 @@ final class ReleasedManual {
     return sources;
   }
 
-  private static String framed(String name, String code, List<String> frame) {
+  static String framed(String name, String code, List<String> frame) {
     String body = frame.get(2);
     if (frame.size() > 3) {
       int second = code.indexOf(frame.get(3));

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.Jvm;
-import io.github.skywalker.util.Version;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -99,52 +98,65 @@ final class ManualTest {
     assertEquals("10\n", run(WITHOUT_ROCKSDB, "Counting"));
   }
 
-  /** {@code .ci/first-program} also types the commands of that page. */
+  /** {@code .ci/first-program} also types the commands of these pages. */
   @Test
   void theFirstServiceCompiles() throws IOException {
-    List<String> blocks = blocksOf("api/docs/first-service.md");
+    List<String> start = blocksOf("api/docs/getting-started.md");
+    List<String> service = blocksOf("api/docs/first-service.md");
 
     compile(
         WITHOUT_ROCKSDB,
-        Map.of("Stock", blocks.get(0), "Server", blocks.get(1), "Shop", blocks.get(2)));
+        Map.of(
+            "Stock",
+            start.get(0),
+            "ThreeNodes",
+            start.get(1),
+            "Server",
+            service.get(0),
+            "Shop",
+            service.get(1)));
   }
 
   @Test
-  void theMachineOfThePageOnTablesRunsOnDisk() throws Exception {
-    List<String> blocks = blocksOf("api/docs/tables.md");
+  void theStockRunsOnDiskAndOnShardsAndTakesItsNextVersion() throws Exception {
+    List<String> tables = blocksOf("api/docs/tables.md");
+    List<String> shards = blocksOf("api/docs/shards.md");
+    String first = tables.get(0).replaceFirst("static final Service .*", shards.get(0));
+    String second =
+        first.replaceFirst("record Reserve.*", blocksOf("api/docs/migrations.md").get(0));
     String program =
         """
         package example;
 
         import io.github.skywalker.api.*;
-        import io.github.skywalker.api.records.*;
         import io.github.skywalker.machine.rocksdb.*;
         import io.github.skywalker.machine.tables.*;
-        import java.util.List;
 
-        class Theatre {
+        class Market {
           public static void main(String[] args) throws Exception {
             var data = java.nio.file.Path.of("data");
-            RocksEngine engine = RocksEngine.builder().build();
             %s
-            var managed = ManagedOptions.builder().address("%s").join("%2$s").groupType("seats", onDisk);
+            var managed = ManagedOptions.builder().address("%s").join("%2$s").groupType("stock", onDisk);
             try (engine; Node client = io.github.skywalker.paxos.PaxosNode.start(data, managed.build())) {
               client.ready().join();
-              client.group("theatre").create("seats", 1).join();
+              client.shards("shop").create("stock", 2, 1).join();
               %s
-              var pay = new Seats.Pay(new Seats.Seat("Hamlet", 12), "Ann");
-              System.out.println(guests + " " + theatre.call(pay).join() + " " + theatre.call(pay).join());
+              shop.call(new Stock.Add("apples", 5)).join();
+              %s
+              var pay = new Stock.Pay(new Stock.Order("apples", "Ann"));
+              IO.println(shop.query(new Stock.Available("apples")).join() + " " + shop.call(pay).join() + " " + shop.call(pay).join());
             }
           }
         }
         """
-            .formatted(blocks.get(2), address, blocks.get(1));
-    compile(Jvm.CLASS_PATH, Map.of("Seats", blocks.get(0), "Theatre", program));
+            .formatted(tables.get(3), address, shards.get(1), tables.get(1));
 
-    assertEquals("[Ann] true false\n", run(Jvm.CLASS_PATH, "example.Theatre"));
-    assertTrue(
-        Files.readString(ROOT.resolve("api/docs/tables.md"))
-            .contains("<version>" + Version.CURRENT + "</version>"));
+    compile(Jvm.CLASS_PATH, Map.of("Stock", first, "Market", program));
+    assertEquals("3 true false\n", run(Jvm.CLASS_PATH, "example.Market"));
+
+    String ofBob = program.replace("Ann", "Bob").replace("), 2)).join()", "), 2, 10)).join()");
+    compile(Jvm.CLASS_PATH, Map.of("Stock", second, "Market", ofBob));
+    assertEquals("6 true false\n", run(Jvm.CLASS_PATH, "example.Market"));
   }
 
   @Test

@@ -70,12 +70,6 @@ final class KafkaRelayTest {
   }
 
   @Test
-  void thePageShowsTheRelay() throws IOException {
-    String source = Files.readString(Path.of("src/test/java/example/KafkaRelay.java"));
-    assertTrue(Files.readString(Path.of("../../api/docs/kafka.md")).contains(source));
-  }
-
-  @Test
   @Tag("extended")
   void theTopicHasNoGapAfterKillsAndARefusedRecord() throws Exception {
     try (ProcessCluster saber = ProcessCluster.saber(directory, 1, KafkaTest.JAVA_OPTIONS, "")) {
