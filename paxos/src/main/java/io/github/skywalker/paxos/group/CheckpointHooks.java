@@ -23,12 +23,9 @@ import io.github.skywalker.paxos.group.status.ReplicaStatus;
 import io.github.skywalker.paxos.group.survey.StoredWaits;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Replica;
-import io.github.skywalker.paxos.protocol.life.LifeEvent;
-import io.github.skywalker.paxos.protocol.life.StateFault;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
-import io.github.skywalker.storage.checkpoint.ImmutableFileScan;
 import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -51,11 +48,6 @@ record CheckpointHooks(
     CheckpointChecks checks,
     Consumer<Event> core)
     implements LogHint, LogCleaner.Listener, GroupCheckpointing.Transfers {
-
-  /** Returns the event for a damaged file that the state shares with the checkpoints. */
-  static LifeEvent faultOf(ImmutableFileScan.Damage damage) {
-    return new LifeEvent.FaultFound(StateFault.ofFile(damage.file(), damage.problem()));
-  }
 
   GroupCheckpointing create(
       Replica replica,
@@ -108,7 +100,7 @@ record CheckpointHooks(
         inUse,
         services.peers().network(),
         services.resources().options().maxFrameBytes() / 2,
-        damage -> life.post(faultOf(damage)),
+        life::damaged,
         this::offersStateTo,
         context.isWitness(),
         node ->

@@ -22,10 +22,7 @@ record FeedHost(int group, NodeServices services, @Nullable GroupCheckpoints kep
   public @Nullable FeedFiles newFiles() {
     return kept == null
         ? null
-        : new FeedFiles(
-            new FeedDirectory(kept),
-            services.resources().eventBlocks(),
-            damage -> life.post(CheckpointHooks.faultOf(damage)));
+        : new FeedFiles(new FeedDirectory(kept), services.resources().eventBlocks(), life::damaged);
   }
 
   @Override

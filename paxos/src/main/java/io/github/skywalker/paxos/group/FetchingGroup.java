@@ -9,8 +9,8 @@ import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.paxos.group.status.ReplicaStatus;
 import io.github.skywalker.paxos.protocol.core.Event;
-import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.runtime.GroupContext;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -90,7 +90,7 @@ record FetchingGroup(
   @Override
   public void completed(int peer) {
     if (life.view().dispute().isOverruled()) {
-      life.stepAtOnce(new LifeEvent.StateComplete(peer));
+      life.stepAtOnce(on -> on.stateComplete(peer));
     }
   }
 
@@ -107,7 +107,7 @@ record FetchingGroup(
   @Override
   public void install(int peer, GroupImage image, int checksum, OptionalInt lastChecksum) {
     core.accept(new Event.Install(peer, image, lastChecksum));
-    life.post(new LifeEvent.StateReceived(image.instance(), checksum));
+    life.post(on -> on.stateReceived(image.instance(), checksum));
   }
 
   @Override
@@ -138,8 +138,7 @@ record FetchingGroup(
 
   @Override
   public void fitsOnlyInPlace(GroupImage image, long bytes) {
-    life.post(
-        new LifeEvent.RoomLacked(
-            bytes, services.peers().grants().rolesOf(image.membership()).full()));
+    List<Integer> full = services.peers().grants().rolesOf(image.membership()).full();
+    life.post(on -> on.roomLacked(bytes, full));
   }
 }

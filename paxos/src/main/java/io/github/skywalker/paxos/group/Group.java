@@ -94,7 +94,6 @@ public final class Group {
 
   private final GroupShutdown shutdown;
   private final LifeLoop life;
-  private final ReplicaSurvey survey;
   private final @Nullable RebuildSteps rebuild;
   private final LifeEffects effects;
   private final ReplicaStatus status;
@@ -169,7 +168,6 @@ public final class Group {
             results);
     applier.skip(skips);
     resources.machines().sourceOf(options).attach(lane, applier);
-    this.survey = new ReplicaSurvey(context, services, status, life, applier, wiring);
     this.reads =
         new GroupReads(
             context,
@@ -197,6 +195,7 @@ public final class Group {
                     new CheckpointChecks(context, kept, applier, life),
                     post)
                 .create(replica, newMachines, wiring, logFailed);
+    CheckpointScheduler scheduler = checkpointing == null ? null : checkpointing.checkpoints();
     this.parts =
         new ReplicaParts(
             context,
@@ -208,7 +207,7 @@ public final class Group {
             proposals,
             applier,
             reads,
-            survey,
+            new ReplicaSurvey(context, services, status, life, applier, scheduler),
             results.comparisons(),
             checkpointing,
             announce,
@@ -225,9 +224,7 @@ public final class Group {
     this.shutdown =
         new GroupShutdown(parts, groupLoop, this::endChanges, results, kept, lane, machines);
     this.rebuild =
-        kept == null || checkpointing == null
-            ? null
-            : new RebuildSteps(parts, groupLoop, outcomes, shutdown, kept, checkpointing);
+        kept == null ? null : new RebuildSteps(parts, groupLoop, outcomes, shutdown, kept);
     this.effects = new LifeEffects(parts, groupLoop, outcomes, rebuild);
   }
 
@@ -256,8 +253,7 @@ public final class Group {
 
   /** Gives the parts access to those that are created after them. */
   private final class Wiring
-      implements ReplicaSurvey.Host,
-          MachineResults.Host,
+      implements MachineResults.Host,
           LifeLoop.Host,
           ProposalCheck.Facts,
           Applier.ValueReader,
@@ -281,11 +277,6 @@ public final class Group {
     @Override
     public void carryOut(LifeEffect effect) {
       effects.carryOut(effect);
-    }
-
-    @Override
-    public @Nullable CheckpointScheduler checkpoints() {
-      return parts.checkpoints();
     }
 
     @Override
@@ -391,7 +382,7 @@ public final class Group {
   }
 
   public ReplicaSurvey survey() {
-    return survey;
+    return parts.survey();
   }
 
   public Comparisons comparisons() {
@@ -428,7 +419,7 @@ public final class Group {
 
   /** Reports a damaged file that the state shares with the checkpoints. */
   public void damaged(ImmutableFileScan.Damage damage) {
-    life.post(CheckpointHooks.faultOf(damage));
+    life.damaged(damage);
   }
 
   public Disputes disputes() {
@@ -550,7 +541,7 @@ public final class Group {
 
   /** The newest format that all nodes of the cluster read. */
   public int finalizedFormat() {
-    return services.resources().storage().directory().finalizedFormat();
+    return services.finalizedFormat();
   }
 
   public GroupVersions versions() {

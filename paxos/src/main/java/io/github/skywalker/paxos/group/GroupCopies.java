@@ -10,7 +10,6 @@ import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.paxos.group.loop.ReplicaParts;
 import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.group.survey.ReplicaSurvey;
-import io.github.skywalker.paxos.group.survey.SurveyedWaits;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
 import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
 import io.github.skywalker.paxos.protocol.life.Copy;
@@ -18,6 +17,7 @@ import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.protocol.life.Remainder;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.protocol.life.Survey;
+import io.github.skywalker.paxos.protocol.life.Waiters;
 import io.github.skywalker.proto.MachinesTold;
 import java.util.Comparator;
 import java.util.List;
@@ -57,12 +57,8 @@ public final class GroupCopies {
         failure == null ? 0 : failure.instance());
   }
 
-  private ReplicaFacts factsOf(int node) {
-    return parts.services().peers().facts().find(node, parts.id());
-  }
-
   private Copy heard(int node) {
-    return node == self ? own() : factsOf(node).copy();
+    return node == self ? own() : parts.factsOf(node).copy();
   }
 
   /** Returns whether the machines of a replica hang, as far as its node has reported. */
@@ -73,7 +69,7 @@ public final class GroupCopies {
   /** Returns the most advanced other member that votes and executes; 0 if there is none. */
   int workingMember() {
     return parts.roles().fullExcept(self).stream()
-        .map(this::factsOf)
+        .map(parts::factsOf)
         .filter(ReplicaFacts::canLead)
         .max(Comparator.comparingLong(ReplicaFacts::chosenUpTo))
         .map(ReplicaFacts::node)
@@ -130,8 +126,8 @@ public final class GroupCopies {
     Consumer<SortedMap<Integer, MachinesTold>> done =
         answers -> {
           Survey survey = ReplicaSurvey.read(answers);
-          SurveyedWaits waits = new SurveyedWaits(parts.life().view().dispute(), answers);
-          copies.complete(node -> waits.counted(told(node, survey), leaving.contains(node)));
+          Waiters own = parts.life().view().dispute().waiters();
+          copies.complete(node -> survey.counted(told(node, survey), leaving.contains(node), own));
         };
     // The callback is added first, so that no difference is found between the two checks.
     CompletableFuture<Boolean> isSafe =

@@ -15,14 +15,12 @@ import io.github.skywalker.paxos.group.checkpoint.CheckpointMachines;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.group.checkpoint.IntactCheckpoint;
 import io.github.skywalker.paxos.group.checkpoint.LastValueMark;
-import io.github.skywalker.paxos.group.checkpoint.StoredSkips;
-import io.github.skywalker.paxos.group.life.StoredDispute;
+import io.github.skywalker.paxos.group.life.StoredLife;
 import io.github.skywalker.paxos.group.life.StoredStateCheck;
 import io.github.skywalker.paxos.group.log.LostRecords;
 import io.github.skywalker.paxos.group.services.NodeServices;
 import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.protocol.life.DisputeState;
-import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.protocol.life.StateFault;
 import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.paxos.runtime.NodeStorage;
@@ -171,8 +169,8 @@ public final class GroupOpener {
             services.labels());
     StoredStateCheck.claim(group, services.resources());
     GroupCheckpoints kept = listed != null ? listed : storage.checkpoints(group.id());
-    Skips skips = kept == null ? Skips.NONE : StoredSkips.read(kept);
-    DisputeState dispute = kept == null ? DisputeState.NONE : StoredDispute.read(kept);
+    Skips skips = kept == null ? Skips.NONE : StoredLife.readSkips(kept);
+    DisputeState dispute = kept == null ? DisputeState.NONE : StoredLife.readDispute(kept);
     Group opened = new Group(group, replica, kept, skips, dispute, services, onNews);
     replica.onTurn(opened.groupLoop()::grantsChanged);
     if (kept == null) {
@@ -428,7 +426,7 @@ public final class GroupOpener {
     StateFault fault =
         mark != null ? StateFault.ofMark(mark) : found == null ? null : found.fault();
     if (fault != null) { // Stops the machines, so that they do not load the checkpoint.
-      opened.life().step(new LifeEvent.FaultFound(fault));
+      opened.life().step(on -> on.faultFound(fault));
     }
     CheckpointMachines loaded =
         found == null ? null : CheckpointMachines.of(kept, found.image().instance());
@@ -449,7 +447,7 @@ public final class GroupOpener {
     if (canFetchLostState(replica, opened)) {
       String detail = "no intact checkpoint covers the deleted part of its log";
       StateFault lack = StateFault.ofCheckpoints(RepairCause.DAMAGED_FILE, detail);
-      opened.life().step(new LifeEvent.FaultFound(lack));
+      opened.life().step(on -> on.faultFound(lack));
     } else if (found != null || fault != null) {
       return null;
     } else if (!trusted && opened.applier().heldUpTo() > 0) {

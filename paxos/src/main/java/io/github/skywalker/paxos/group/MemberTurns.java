@@ -3,7 +3,6 @@ package io.github.skywalker.paxos.group;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.paxos.group.checkpoint.TrialTurns;
 import io.github.skywalker.paxos.group.loop.ReplicaParts;
-import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.proto.MachinesTold;
 import java.util.Collection;
@@ -21,10 +20,6 @@ record MemberTurns(ReplicaParts parts, MasterTransfers transfers) implements Tri
     return parts.context().node();
   }
 
-  private ReplicaFacts factsOf(int node) {
-    return parts.services().peers().facts().find(node, parts.id());
-  }
-
   /** A follower is needed by no member. */
   private List<Integer> others() {
     return parts.roles().isFull(self()) ? parts.roles().fullExcept(self()) : List.of();
@@ -32,8 +27,8 @@ record MemberTurns(ReplicaParts parts, MasterTransfers transfers) implements Tri
 
   @Override
   public boolean doAllWork() {
-    return others().stream().allMatch(node -> factsOf(node).works())
-        && parts.roles().witnesses().stream().allMatch(node -> factsOf(node).votes());
+    return others().stream().allMatch(node -> parts.factsOf(node).works())
+        && parts.roles().witnesses().stream().allMatch(node -> parts.factsOf(node).votes());
   }
 
   @Override
@@ -41,7 +36,7 @@ record MemberTurns(ReplicaParts parts, MasterTransfers transfers) implements Tri
     parts
         .survey()
         .ask(
-            () -> others().stream().filter(node -> factsOf(node).isOpen()).toList(),
+            () -> others().stream().filter(node -> parts.factsOf(node).isOpen()).toList(),
             answers -> {
               if (areFree(answers.values(), isUrgent)) {
                 handOver(isUrgent, then);

@@ -13,10 +13,10 @@ import io.github.skywalker.paxos.controllers.health.HostedReplica;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupOpener;
-import io.github.skywalker.paxos.group.checkpoint.StoredSkips;
 import io.github.skywalker.paxos.group.copy.GroupWriter;
 import io.github.skywalker.paxos.group.copy.SavedGroup;
 import io.github.skywalker.paxos.group.copy.VoteMerge;
+import io.github.skywalker.paxos.group.life.StoredLife;
 import io.github.skywalker.paxos.group.services.CatalogFacts;
 import io.github.skywalker.paxos.group.services.NodeServices;
 import io.github.skywalker.paxos.managed.catalog.HostedGroups;
@@ -130,7 +130,7 @@ public final class ManagedRegistry implements HostedGroups {
     Callable<GroupOptions> afterSkip =
         () -> {
           GroupCheckpoints kept = resources.storage().checkpoints(group);
-          if (kept != null && kept.markers().isLoading() && !StoredSkips.read(kept).isEmpty()) {
+          if (kept != null && kept.markers().isLoading() && !StoredLife.readSkips(kept).isEmpty()) {
             cleanUp.run();
           }
           listed.set(kept);

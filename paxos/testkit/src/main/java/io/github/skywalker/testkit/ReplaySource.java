@@ -8,10 +8,10 @@ import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.backup.BackupManifest;
-import io.github.skywalker.paxos.group.checkpoint.StoredSkips;
 import io.github.skywalker.paxos.group.copy.SavedGroup;
 import io.github.skywalker.paxos.group.copy.SavedGroup.SavedCheckpoint;
 import io.github.skywalker.paxos.group.copy.SurvivingNode;
+import io.github.skywalker.paxos.group.life.StoredLife;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
@@ -71,7 +71,7 @@ final class ReplaySource implements Closeable {
         upTo++;
       }
       SavedGroup saved = begin.extended(upTo, instance -> read(node, id, instance), 0);
-      Skips skips = StoredSkips.read(GroupCheckpoints.openReadOnly(node.directory(), id));
+      Skips skips = StoredLife.readSkips(GroupCheckpoints.openReadOnly(node.directory(), id));
       return new ReplaySource(saved, chosenUpTo, skips, node);
     } catch (IOException | RuntimeException failed) {
       node.close();

@@ -15,7 +15,7 @@ import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.group.services.NodeServices;
 import io.github.skywalker.paxos.protocol.budget.WorkBudget;
 import io.github.skywalker.paxos.protocol.heartbeats.FullDisks;
-import io.github.skywalker.paxos.protocol.life.LifeEvent;
+import io.github.skywalker.paxos.protocol.life.Life;
 import io.github.skywalker.paxos.protocol.space.Demands;
 import io.github.skywalker.paxos.protocol.space.Division;
 import io.github.skywalker.paxos.protocol.space.GroupUsage;
@@ -420,7 +420,7 @@ public final class VolumeKeeper {
             group
                 .applier()
                 .trimEvents(order.bytes(), () -> resources.changes().progressed(order.group()));
-        case ASK_FOR_STATE -> group.life().post(new LifeEvent.SpaceNeeded());
+        case ASK_FOR_STATE -> group.life().post(Life.Transition::spaceNeeded);
       }
     }
     turns.request(purpose, requests);

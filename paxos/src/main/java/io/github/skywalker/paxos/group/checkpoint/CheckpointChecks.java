@@ -10,7 +10,7 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Capture;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointDefect.Kind;
-import io.github.skywalker.paxos.protocol.life.LifeEvent;
+import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.ReplicaMachines;
 import io.github.skywalker.storage.checkpoint.DeclaredFiles;
@@ -26,7 +26,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,7 +54,7 @@ public final class CheckpointChecks {
   private final GroupContext context;
   private final GroupCheckpoints kept;
   private final Applier applier;
-  private final Consumer<LifeEvent> faults;
+  private final LifeLoop life;
 
   /** Whether a trial replaces running machines. */
   private final boolean reloads;
@@ -89,17 +88,12 @@ public final class CheckpointChecks {
   /** Thread: group loop. */
   private boolean hasLastFailed;
 
-  /**
-   * Creates the checks of a group.
-   *
-   * @param faults steps the life of the replica at once
-   */
   public CheckpointChecks(
-      GroupContext context, GroupCheckpoints kept, Applier applier, Consumer<LifeEvent> faults) {
+      GroupContext context, GroupCheckpoints kept, Applier applier, LifeLoop life) {
     this.context = context;
     this.kept = kept;
     this.applier = applier;
-    this.faults = faults;
+    this.life = life;
     this.reloads = haveFactories(tried(true));
   }
 
@@ -153,10 +147,9 @@ public final class CheckpointChecks {
     }
     if (defect.kind == Kind.STATE_UNKNOWN) {
       applier.stop();
-      faults.accept(
-          new LifeEvent.CheckpointUnreadable(
-              defect.getMessage() + ". The log is kept, and the state is built from it",
-              ReplicaMachines.canRenew(context.options())));
+      String reason = defect.getMessage() + ". The log is kept, and the state is built from it";
+      boolean canRenew = ReplicaMachines.canRenew(context.options());
+      life.stepAtOnce(on -> on.checkpointUnreadable(reason, canRenew));
     }
     return defect;
   }

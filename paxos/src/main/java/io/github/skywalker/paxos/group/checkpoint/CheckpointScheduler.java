@@ -12,6 +12,7 @@ import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Capture;
 import io.github.skywalker.machine.Captures;
 import io.github.skywalker.machine.GroupImage;
+import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.runtime.GroupContext;
@@ -106,7 +107,7 @@ public final class CheckpointScheduler {
   private final GroupOptions options;
   private final LogHint hint;
   private final Supplier<TrialTurns> turns;
-  private final Supplier<LifeView> life;
+  private final LifeLoop life;
   private final GroupCheckpoints kept;
   private final Replica replica;
   private final Applier applier;
@@ -182,7 +183,7 @@ public final class CheckpointScheduler {
       CheckpointChecks checks,
       LogHint hint,
       Supplier<TrialTurns> turns,
-      Supplier<LifeView> life,
+      LifeLoop life,
       long seed) {
     this.context = context;
     this.life = life;
@@ -257,7 +258,7 @@ public final class CheckpointScheduler {
     if (waits.contains(Wait.DECISIONS)) {
       waits = with(waits, Wait.DECISIONS, needsDecisions());
     }
-    if ((phase == Phase.RUNNING || life.get().expectsSkip()) && !closed) {
+    if ((phase == Phase.RUNNING || life.view().expectsSkip()) && !closed) {
       return;
     }
     String reason = whyNot();
@@ -280,7 +281,7 @@ public final class CheckpointScheduler {
     boolean isWanted =
         needsSpace()
             || !asked.isEmpty()
-            || (due && !life.get().isInDispute() && hasBudget())
+            || (due && !life.view().isInDispute() && hasBudget())
             || (lacksNamedState() && !pauses() && hasRoom());
     if (isWanted && maySkip(at)) {
       settlePlannedSkip();
@@ -295,7 +296,7 @@ public final class CheckpointScheduler {
 
   /** A long trial waits until the group can spare this replica. Rule C29. */
   private boolean hasTurn(long instance) {
-    if (instance <= kept.newest() || life.get().isStopped() || !checks.pausesLong(bytes)) {
+    if (instance <= kept.newest() || life.view().isStopped() || !checks.pausesLong(bytes)) {
       return true;
     }
     TrialClaim present = claim;
@@ -315,12 +316,12 @@ public final class CheckpointScheduler {
   /** Whether the machines are ahead, or a skip or a decision rules the state out. Rules K5, H10. */
   private boolean isUnusable(long instance) {
     return instance < applier.heldUpTo()
-        || instance < life.get().dispute().decision().instance()
+        || instance < life.view().dispute().decision().instance()
         || applier.skips().span(instance);
   }
 
   private boolean maySkip(long instance) {
-    return instance < life.get().dispute().skipPlannedAt();
+    return instance < life.view().dispute().skipPlannedAt();
   }
 
   /** A planned skip counts at one instance, which an idle group would never decide. Rule K5. */
@@ -337,7 +338,7 @@ public final class CheckpointScheduler {
    * replica would then be overruled when its log reaches the decision. Rule H10.
    */
   private boolean lacksNamedState() {
-    LifeView now = life.get();
+    LifeView now = life.view();
     long decided = now.dispute().decision().instance();
     return decided > 0
         && kept.newest() < decided
@@ -445,7 +446,7 @@ public final class CheckpointScheduler {
    * followed. The machines may have deleted files since then. Rule C19.
    */
   public void renew() {
-    if (isIdle() && clock.nanos() - measureAt >= 0 && !life.get().keepsLog() && whyNot() == null) {
+    if (isIdle() && clock.nanos() - measureAt >= 0 && !life.view().keepsLog() && whyNot() == null) {
       reasons = with(reasons, Reason.RENEWAL, true);
       ask(new CompletableFuture<>());
     }
@@ -473,14 +474,14 @@ public final class CheckpointScheduler {
    * operator keeps the log. Rule C20.
    */
   public void shortenLog(long upTo) {
-    if (life.get().keepsLog() || cleaner.isPaused()) {
+    if (life.view().keepsLog() || cleaner.isPaused()) {
       return;
     }
     if (cleaner.boundNeedsCheckpoint(upTo)) {
       takeForBound(true);
     }
     afterRunning(() -> {
-      if (!closed && !life.get().keepsLog() && !kept.markers().isDamaged()) {
+      if (!closed && !life.view().keepsLog() && !kept.markers().isDamaged()) {
         // A node that fetches a checkpoint needs the log after it.
         cleaner.cleanUpTo(
             kept.instances().stream().filter(inUse::mustKeep).reduce(upTo, Math::min));
@@ -498,7 +499,7 @@ public final class CheckpointScheduler {
             && !options.hasLargeCheckpointInstances()
             && applier.machines().executeLogAgain()
             && !applier.isStopped()
-            && !life.get().keepsLog();
+            && !life.view().keepsLog();
     return isBound ? commands : 0;
   }
 
@@ -609,13 +610,13 @@ public final class CheckpointScheduler {
     if (defect != null) {
       return defect;
     }
-    if (applier.isStopped() || life.get().isWaiting()) {
+    if (applier.isStopped() || life.view().isWaiting()) {
       return "its machines have stopped on this node";
     }
     if (kept.markers().isDamaged() || kept.markers().unreadable().exists()) {
       return "its state is being rebuilt on this node";
     }
-    if (life.get().isPinned()) {
+    if (life.view().isPinned()) {
       return "an operator is naming its last checkpoint";
     }
     if (!possible) {
@@ -846,7 +847,7 @@ public final class CheckpointScheduler {
 
   /** Whether a dispute or a wait needs the log, and the disk allows that. Thread: any. */
   private boolean keepsLog() {
-    return life.get().keepsLog() && !needsSpace();
+    return life.view().keepsLog() && !needsSpace();
   }
 
   /**

@@ -1,8 +1,8 @@
 package io.github.skywalker.paxos.group.life;
 
-import io.github.skywalker.api.FailedCommand.Command;
 import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.paxos.group.loop.ReplicaParts;
+import io.github.skywalker.paxos.group.services.PeerFacts;
 import io.github.skywalker.paxos.group.survey.ReplicaSurvey;
 import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.runtime.GroupContext;
@@ -28,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class AutomaticSkip {
 
-  private static final long MIN_PAUSE_NANOS = 2_000_000;
-  private static final long MAX_PAUSE_NANOS = 2_000_000_000;
-
   /** The time that a follower gets to reach the command, which saves it a rebuild. */
   private static final long FOLLOWER_NANOS = 250_000_000;
 
@@ -45,7 +42,7 @@ final class AutomaticSkip {
   private final GroupContext context;
   private final FailedCommands calls;
   private final MachineFailure failure;
-  private final Command command;
+  private final int command;
   private final long proposedNanos;
   private final long since;
 
@@ -64,7 +61,7 @@ final class AutomaticSkip {
     this.context = parts.context();
     this.calls = calls;
     this.failure = failure;
-    this.command = failure.commands().getFirst();
+    this.command = failure.numbers().getFirst();
     this.proposedNanos = proposedNanos;
     this.since = context.clock().nanos();
   }
@@ -75,7 +72,7 @@ final class AutomaticSkip {
       return;
     }
     if (attempt != null && attempt.mayCount()) {
-      repeatLater();
+      parts.survey().pollLater(since, this::run);
     } else {
       parts.survey().ask(this::surveyed);
     }
@@ -94,19 +91,11 @@ final class AutomaticSkip {
     Proof proof = proofIn(answers);
     if (proof == Proof.COMPLETE) {
       // The survey of the attempt counts, because it also ends the attempts of the machines.
-      attempt =
-          calls.skipIf(
-              failure.instance(), command.number(), again -> proofIn(again) == Proof.COMPLETE);
+      attempt = calls.skipIf(failure.instance(), command, it -> proofIn(it) == Proof.COMPLETE);
     }
     if (proof != Proof.IMPOSSIBLE) {
-      repeatLater();
+      parts.survey().pollLater(since, this::run);
     }
-  }
-
-  private void repeatLater() {
-    long now = context.clock().nanos();
-    long pause = Math.clamp((now - since) / 4, MIN_PAUSE_NANOS, MAX_PAUSE_NANOS);
-    context.loop().at(now + pause, this::run);
   }
 
   private Proof proofIn(Map<Integer, MachinesTold> others) {
@@ -130,30 +119,22 @@ final class AutomaticSkip {
       Rare.reached("K8: another replica has executed the command");
       return Proof.IMPOSSIBLE;
     }
-    boolean hasFailedHere = answer.getFailedAt() == failure.instance();
     if (!parts.roles().isFull(node)) {
       boolean isComing =
           answer.getState() == MachinesTold.State.RUNNING
               && context.clock().nanos() - since < FOLLOWER_NANOS;
       return isComing ? Proof.INCOMPLETE : Proof.COMPLETE;
-    } else if (!hasFailedHere || answer.getCommandsList().stream().anyMatch(this::isEarlier)) {
-      return Proof.INCOMPLETE;
+    } else if (answer.getFailedAt() != failure.instance()
+        || answer.getCommandsList().stream().anyMatch(each -> each < command)) {
+      return Proof.INCOMPLETE; // It may not have learned the skip of an earlier command yet.
     } else if (!answer.getCommandsList().equals(failure.numbers()) || !answer.hasFirstFailureOf()) {
       return Proof.IMPOSSIBLE;
     }
-    if (parts
-        .services()
-        .peers()
-        .facts()
-        .hasRunSince(node, answer.getFirstFailureOf(), proposedNanos)) {
+    PeerFacts peers = parts.services().peers().facts();
+    if (peers.hasRunSince(node, answer.getFirstFailureOf(), proposedNanos)) {
       return Proof.COMPLETE;
     }
     Rare.reached("K8: a member has started after the proposal");
     return Proof.IMPOSSIBLE;
-  }
-
-  /** A replica that waits at an earlier command may not have learned its skip yet. */
-  private boolean isEarlier(int number) {
-    return number < command.number();
   }
 }

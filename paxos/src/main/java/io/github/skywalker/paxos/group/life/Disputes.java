@@ -3,12 +3,14 @@ package io.github.skywalker.paxos.group.life;
 import com.google.common.collect.Maps;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Dispute;
+import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.paxos.group.loop.ReplicaParts;
 import io.github.skywalker.paxos.group.status.DisputeCodec;
 import io.github.skywalker.paxos.group.status.LifeLoop;
+import io.github.skywalker.paxos.group.survey.ReplicaSurvey;
 import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.life.Evidence;
 import io.github.skywalker.paxos.runtime.GroupContext;
@@ -35,8 +37,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Disputes {
   private static final int FORMAT_WITH_DECISIONS = 9;
-  private static final long FIRST_PAUSE_NANOS = 5_000_000;
-  private static final long MAX_PAUSE_NANOS = 500_000_000;
 
   /** The longest wait for the begin of the named checkpoint. Its writing may take any time. */
   private static final long PATIENCE_NANOS = 10_000_000_000L;
@@ -46,11 +46,13 @@ public final class Disputes {
   private final ReplicaParts parts;
   private final GroupContext context;
   private final LifeLoop life;
+  private final ReplicaSurvey survey;
 
   public Disputes(ReplicaParts parts) {
     this.parts = parts;
     this.context = parts.context();
     this.life = parts.life();
+    this.survey = parts.survey();
   }
 
   /** See {@link io.github.skywalker.api.ClusterControl#dispute}. */
@@ -58,28 +60,21 @@ public final class Disputes {
     return Optional.ofNullable(life.view().dispute().evidence()).map(this::describe);
   }
 
-  private Dispute describe(Evidence evidence) {
-    return new Dispute(
-        context.options().id(),
-        evidence.instance(),
-        evidence.machine(),
-        evidence.digests().stream()
-            .map(each ->
-                new Dispute.Replica(
-                    each.node(),
-                    each.value(),
-                    each.release(),
-                    each.hasLoaded(),
-                    evidence.outvotes(each.node())))
-            .toList());
+  private Dispute describe(Evidence found) {
+    List<Dispute.Replica> replicas =
+        found.digests().stream().map(each -> replica(each, found.outvotes(each.node()))).toList();
+    return new Dispute(parts.id(), found.instance(), found.machine(), replicas);
+  }
+
+  private static Dispute.Replica replica(Evidence.Digest its, boolean isOutvoted) {
+    return new Dispute.Replica(its.node(), its.value(), its.release(), its.hasLoaded(), isOutvoted);
   }
 
   /** See {@link io.github.skywalker.api.ClusterControl#resolveDispute}. */
   public CompletableFuture<ControlResult> resolve(int node) {
     Call call = new Call(node);
     if (parts.checkpoints() == null || context.isWitness() || life.view().hasEnded()) {
-      call.end(
-          Status.UNAVAILABLE,
+      call.unavailable(
           "a decision needs a running full replica with a data directory. Use another node");
     } else {
       context.loop().execute(call::begin);
@@ -90,8 +85,7 @@ public final class Disputes {
   /**
    * One call: the named replica saves its state, then the others do, and then the entry follows.
    */
-  private final class Call {
-    final CompletableFuture<ControlResult> result = new CompletableFuture<>();
+  private final class Call extends OperatorCall {
     private final int node;
     private final String label;
 
@@ -101,59 +95,52 @@ public final class Disputes {
     private Decision before = Decision.NONE;
     private long generation;
     private long wanted;
-    private long pauseNanos = FIRST_PAUSE_NANOS;
     private long begunAt;
     private long deadline;
     private boolean isPinned;
 
     Call(int node) {
+      super(context.callbacks());
       this.node = node;
-      this.label = "node " + context.labels().ofNode(node);
+      this.label = labelOf(node);
     }
 
     void begin() {
-      parts
-          .survey()
-          .whenEnded(() -> end(Status.STOPPED, "this replica is closed. Repeat the call"));
-      parts.survey().ask(this::examine);
+      survey.whenEnded(() -> end(Status.STOPPED, "this replica is closed. Repeat the call"));
+      survey.ask(this::examine);
     }
 
     private void examine(SortedMap<Integer, MachinesTold> answers) {
-      answers.put(context.node(), parts.survey().describe().build());
+      answers.put(context.node(), survey.describe().build());
       MachinesTold named = answers.get(node);
       before = life.view().dispute().decision();
       if (named == null && !parts.roles().full().contains(node)) {
         var full = context.labels().ofNodes(parts.roles().full());
         end(
             Status.INVALID_NODE,
-            label + " has no state of the group. Name one of the nodes " + full);
+            "%s has no state of the group. Name one of the nodes %s",
+            label,
+            full);
       } else if (named == null) {
-        end(Status.UNAVAILABLE, label + " does not answer. Start it, or name another node");
+        unavailable("%s does not answer. Start it, or name another node", label);
       } else if (named.getState() == MachinesTold.State.FAILED) {
-        end(
-            Status.CONFLICT,
-            "the machines of "
-                + label
-                + " have stopped, so their state cannot be copied. If it is the right one, first"
-                + " deploy a corrected machine there, or run \"skip-command\". Before a skip, stop"
-                + " the nodes that have executed the command, and name them as down");
+        conflict(
+            "the machines of %s have stopped, so their state cannot be copied. If it is the right"
+                + " one, first deploy a corrected machine there, or run \"skip-command\". Before a"
+                + " skip, stop the nodes that have executed the command, and name them as down",
+            label);
       } else if (!canBeNamed(named)) {
-        List<Integer> usable =
-            List.copyOf(Maps.filterValues(answers, Disputes::canBeNamed).keySet());
-        end(
-            Status.CONFLICT,
-            label
-                + " has no state that can be named now. "
-                + (usable.isEmpty()
-                    ? "No replica that answers has one. Start the others, or correct those that"
-                        + " wait"
-                    : "Name another node: one of " + context.labels().ofNodes(usable)));
+        Set<Integer> usable = Maps.filterValues(answers, Disputes::canBeNamed).keySet();
+        conflict(
+            "%s has no state that can be named now. %s",
+            label,
+            usable.isEmpty()
+                ? "No replica that answers has one. Start the others, or correct those that wait"
+                : "Name another node: one of " + context.labels().ofNodes(usable));
       } else if (!needsDecision(named, answers)) {
         endWithoutEntry();
-      } else if (parts.services().resources().storage().directory().finalizedFormat()
-          < FORMAT_WITH_DECISIONS) {
-        end(
-            Status.CONFLICT,
+      } else if (parts.services().finalizedFormat() < FORMAT_WITH_DECISIONS) {
+        conflict(
             "a decision needs the format of this release, and all states are kept until then."
                 + " Restart the remaining nodes with it and run \"finalize-upgrade\", or roll all"
                 + " nodes back");
@@ -166,20 +153,15 @@ public final class Disputes {
       if (before.node() == node) {
         succeed();
       } else if (before.equals(Decision.NONE)) {
-        end(
-            Status.CONFLICT,
-            "the group has no dispute, and no replica waits at a command that "
-                + label
-                + " has executed");
+        conflict(
+            "the group has no dispute, and no replica waits at a command that %s has executed",
+            label);
       } else {
-        end(
-            Status.CONFLICT,
-            "there is nothing left to decide: "
-                + label
-                + " has the state of node "
-                + context.labels().ofNode(before.node())
-                + ", which the last decision has named. If that decision has replaced its state,"
-                + " its former checkpoint is in the directory \"suspect\" of the group");
+        conflict(
+            "there is nothing left to decide: %s has the state of %s, which the last decision has"
+                + " named. If that decision has replaced its state, its former checkpoint is in the"
+                + " directory \"suspect\" of the group",
+            label, labelOf(before.node()));
       }
     }
 
@@ -208,13 +190,13 @@ public final class Disputes {
               .setNamed(node)
               .setAfter(before.instance())
               .build();
-      parts.survey().askWithSelf(isPinned ? saving : Set.of(node), question, this::polled);
+      survey.askWithSelf(isPinned ? saving : Set.of(node), question, this::polled);
     }
 
     private void polled(SortedMap<Integer, MachinesTold> answers) {
       MachinesTold named = answers.get(node);
       long now = context.clock().nanos();
-      if (result.isDone() || endIfDecided()) {
+      if (hasEnded() || endIfDecided()) {
         return;
       } else if (named == null) {
         refuse("it does not answer");
@@ -233,7 +215,7 @@ public final class Disputes {
               "No log leads from the named checkpoint to the decision");
           propose(saved.getCheckpoint(), saved.getChecksum(), null);
         } else {
-          pollLater(now);
+          survey.pollLater(begunAt, this::poll);
         }
       } else if (saved.getIsPinned()) {
         // The other states only serve a correction, so a slow one must not hold the decision up.
@@ -244,7 +226,7 @@ public final class Disputes {
         refuse(saved.getFailure());
       } else if (saved.getIsRunning() || now - deadline <= 0) {
         deadline = saved.getIsRunning() ? now + PATIENCE_NANOS : deadline;
-        pollLater(now);
+        survey.pollLater(begunAt, this::poll);
       } else {
         refuse(
             named.getChosenUpTo() < wanted
@@ -253,18 +235,11 @@ public final class Disputes {
       }
     }
 
-    private void pollLater(long now) {
-      context.loop().at(now + pauseNanos, this::poll);
-      pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
-    }
-
     private void refuse(String reason) {
-      end(
-          Status.UNAVAILABLE,
-          String.format(
-              "nothing is decided, because %s has not saved its state: %s. Remove the cause and"
-                  + " repeat the call, or name another node",
-              label, reason));
+      unavailable(
+          "nothing is decided, because %s has not saved its state: %s. Remove the cause and repeat"
+              + " the call, or name another node",
+          label, reason);
     }
 
     private void propose(long checkpoint, int checksum, @Nullable Evidence digest) {
@@ -275,20 +250,14 @@ public final class Disputes {
           "A decision names a checkpoint that may be replaced");
       Decision entry = new Decision(0, before.instance(), node, checkpoint, checksum, digest, 0);
       log.warn("Group {}: an operator names the state of {}.", context.groupLabel(), label);
-      parts
-          .proposals()
-          .decide(
-              Entry.DECISION,
-              DisputeCodec.write(entry).toByteArray(),
-              answer -> context.loop().execute(() -> proposed(answer)));
+      ProposeCallback then = answer -> context.loop().execute(() -> proposed(answer));
+      parts.proposals().decide(Entry.DECISION, DisputeCodec.write(entry).toByteArray(), then);
     }
 
     /** The machines may have stopped, so the result of the proposal does not tell its verdict. */
     private void proposed(ProposeResult answer) {
       if (!endIfDecided()) {
-        end(
-            Status.UNAVAILABLE,
-            "the decision is not in the log yet: " + answer.detail() + ". Repeat the call");
+        unavailable("the decision is not in the log yet: %s. Repeat the call", answer.detail());
       }
     }
 
@@ -297,11 +266,10 @@ public final class Disputes {
       if (!last.supersedes(before)) {
         return false;
       } else if (last.node() == node) {
-        parts.survey().ask(this::confirm);
+        survey.ask(this::confirm);
       } else {
         Rare.reached("H9: two calls name different replicas");
-        String other = context.labels().ofNode(last.node());
-        end(Status.CONFLICT, "another call has named node " + other + " at the same time");
+        conflict("another call has named %s at the same time", labelOf(last.node()));
       }
       return true;
     }
@@ -310,11 +278,10 @@ public final class Disputes {
       if (node == context.node() || answers.containsKey(node)) {
         succeed();
       } else {
-        end(
-            Status.UNAVAILABLE,
-            "the decision is in the log, but "
-                + label
-                + " no longer answers. Start it. If its state is lost, name another node");
+        unavailable(
+            "the decision is in the log, but %s no longer answers. Start it. If its state is lost,"
+                + " name another node",
+            label);
       }
     }
 
@@ -324,11 +291,9 @@ public final class Disputes {
               + " must reach that state by themselves";
       end(
           Status.OK,
-          "the state of " + label + " is the right one" + (life.hasCheckpoints() ? "" : replay));
-    }
-
-    void end(Status status, String detail) {
-      context.callbacks().execute(() -> result.complete(ControlResult.of(status, detail)));
+          "the state of %s is the right one%s",
+          label,
+          life.hasCheckpoints() ? "" : replay);
     }
   }
 
@@ -347,5 +312,9 @@ public final class Disputes {
                 (each.getFailedAt() > 0 && each.getFailedAt() <= named.getAppliedUpTo())
                     || each.getDispute().getWaitersList().stream()
                         .anyMatch(waiter -> !answers.containsKey(waiter.getNode())));
+  }
+
+  private String labelOf(int node) {
+    return "node " + context.labels().ofNode(node);
   }
 }

@@ -4,7 +4,6 @@ import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.FailedCommand.Replica;
 import io.github.skywalker.api.FailedCommand.State;
-import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
@@ -17,8 +16,8 @@ import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.paxos.group.survey.ReplicaSurvey;
 import io.github.skywalker.paxos.protocol.heartbeats.Majority;
-import io.github.skywalker.paxos.protocol.life.LifeEvent;
-import io.github.skywalker.paxos.protocol.life.Waiters;
+import io.github.skywalker.paxos.protocol.life.LifeView;
+import io.github.skywalker.paxos.protocol.life.Survey;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.proto.MachinesTold;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
@@ -31,7 +30,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,54 +65,43 @@ public final class FailedCommands {
 
   /** See {@link io.github.skywalker.api.ClusterControl#failedCommand}. */
   public CompletableFuture<FailedCommand> describe() {
-    CompletableFuture<FailedCommand> result = new CompletableFuture<>();
     MachineFailure failure = life.view().failure();
     if (failure == null) {
-      result.completeExceptionally(new NodeException(Status.CONFLICT, noFailure()));
-    } else if (kept == null) {
-      result.complete(describe(failure, Map.of()));
-    } else {
-      ask(answers -> {
-        FailedCommand found = describe(failure, answers);
-        context.callbacks().execute(() -> result.complete(found));
-      });
+      return CompletableFuture.failedFuture(new NodeException(Status.CONFLICT, noFailure()));
     }
+    return kept == null
+        ? CompletableFuture.completedFuture(describe(failure, Map.of()))
+        : surveyed(answers -> describe(failure, answers));
+  }
+
+  /** Reads the answers of a survey on the group loop, and passes the result to the callbacks. */
+  private <T> CompletableFuture<T> surveyed(Function<Map<Integer, MachinesTold>, T> read) {
+    CompletableFuture<Map<Integer, MachinesTold>> answers = new CompletableFuture<>();
+    CompletableFuture<T> result =
+        answers.thenApply(read).whenCompleteAsync((_, _) -> {}, context.callbacks());
+    context.loop().execute(() -> parts.survey().ask(answers::complete));
     return result;
   }
 
-  private void ask(Consumer<SortedMap<Integer, MachinesTold>> then) {
-    context.loop().execute(() -> parts.survey().ask(then));
-  }
-
-  private boolean hasMajorityFailed(MachineFailure failure, Map<Integer, MachinesTold> answers) {
-    return ReplicaSurvey.read(answers)
-        .hasMajorityFailed(failure.instance(), context.node(), parts.roles().full());
-  }
-
   private String noFailure() {
-    String outdated = life.view().stopReason();
-    List<Integer> waiting =
-        life.view().dispute().waiters().all().stream()
-            .filter(each -> !each.isSilent())
-            .map(Waiters.Waiter::node)
-            .toList();
-    return outdated != null
-        ? outdated
-        : "no machine of group "
-            + context.groupLabel()
-            + " has failed on node "
-            + context.nodeLabel()
-            + (waiting.isEmpty()
-                ? ". If one has failed on another node, ask that node"
-                : ". Ask one of the nodes "
-                    + context.labels().ofNodes(waiting)
-                    + ", whose replicas wait, with --node");
+    LifeView now = life.view();
+    if (now.stopReason() != null) {
+      return now.stopReason();
+    }
+    List<Integer> waiting = now.dispute().waiters().nodes(false);
+    String advice =
+        waiting.isEmpty()
+            ? "If one has failed on another node, ask that node"
+            : "Ask one of the nodes %s, whose replicas wait, with --node"
+                .formatted(context.labels().ofNodes(waiting));
+    return "no machine of group %s has failed on node %s. %s"
+        .formatted(context.groupLabel(), context.nodeLabel(), advice);
   }
 
   private FailedCommand describe(MachineFailure failure, Map<Integer, MachinesTold> answers) {
     SortedMap<Integer, Replica> replicas = new TreeMap<>();
     for (int node : parts.roles().full()) {
-      replicas.put(node, new Replica(node, State.DOWN, List.of(), "it has not answered"));
+      replicas.put(node, down(node, "it has not answered"));
     }
     answers.forEach((node, answer) -> replicas.put(node, replica(node, answer, failure)));
     int self = context.node();
@@ -151,20 +140,18 @@ public final class FailedCommands {
       return new Replica(
           node, State.FAILED, List.copyOf(answer.getCommandsList()), answer.getDetail());
     }
-    if (answer.getState() == MachinesTold.State.RUNNING && awaitsSkip(answer, failure)) {
-      return new Replica(
-          node, State.DOWN, List.of(), applied + ", and gets no checkpoint during the dispute");
+    if (answer.getState() != MachinesTold.State.RUNNING) {
+      boolean hasThrown = answer.getState() == MachinesTold.State.FAILED;
+      String cause = hasThrown ? ExceptionText.quote(answer.getDetail()) : answer.getDetail();
+      return down(node, "it has stopped: " + cause);
     }
-    return answer.getState() == MachinesTold.State.RUNNING
-        ? new Replica(node, State.BEHIND, List.of(), applied)
-        : new Replica(
-            node,
-            State.DOWN,
-            List.of(),
-            "it has stopped: "
-                + (answer.getState() == MachinesTold.State.FAILED
-                    ? ExceptionText.quote(answer.getDetail())
-                    : answer.getDetail()));
+    return awaitsSkip(answer, failure)
+        ? down(node, applied + ", and gets no checkpoint during the dispute")
+        : new Replica(node, State.BEHIND, List.of(), applied);
+  }
+
+  private static Replica down(int node, String detail) {
+    return new Replica(node, State.DOWN, List.of(), detail);
   }
 
   /** See {@link io.github.skywalker.api.ClusterControl#skipCommand}. */
@@ -186,8 +173,7 @@ public final class FailedCommands {
   }
 
   /** One call of {@link #skip} or {@link #skipIf}. */
-  final class Skipping {
-    final CompletableFuture<ControlResult> result = new CompletableFuture<>();
+  final class Skipping extends OperatorCall {
     private final long instance;
     private final int command;
     private final Set<Integer> down;
@@ -200,13 +186,12 @@ public final class FailedCommands {
     /** The instance of the proposed entry; 0 before the proposal. */
     private long proposedFor;
 
-    private volatile boolean hasEnded;
-
     private Skipping(
         long instance,
         int command,
         Set<Integer> down,
         @Nullable Predicate<Map<Integer, MachinesTold>> proves) {
+      super(context.callbacks());
       this.proves = proves;
       this.instance = instance;
       this.command = command;
@@ -215,7 +200,7 @@ public final class FailedCommands {
 
     /** Whether this call can still lead to the skip. Its result may wait behind the machines. */
     boolean mayCount() {
-      return !hasEnded && (proposedFor == 0 || parts.view().chosenUpTo() < proposedFor);
+      return !hasEnded() && (proposedFor == 0 || parts.view().chosenUpTo() < proposedFor);
     }
 
     private void attempt() {
@@ -224,68 +209,55 @@ public final class FailedCommands {
         return;
       }
       if (failure == null) {
-        end(Status.CONFLICT, noFailure());
+        conflict("%s", noFailure());
       } else if (failure.instance() != instance || !failure.numbers().contains(command)) {
-        end(
-            Status.CONFLICT,
-            "this is not the failed command: "
-                + failure.describe(context.labels())
-                + commandsOf(failure));
+        String commands =
+            failure.commands().isEmpty()
+                ? "a call without a command"
+                : "the commands " + failure.numbers();
+        conflict(
+            "this is not the failed command: %s, in %s",
+            failure.describe(context.labels()), commands);
       } else if (kept == null) {
-        end(Status.UNAVAILABLE, "a command can be skipped only by nodes with data directories");
+        unavailable("a command can be skipped only by nodes with data directories");
       } else {
         long next = parts.view().chosenUpTo() + 1; // Before the survey: Rule K3.
-        life.step(new LifeEvent.SkipPlanned(next));
+        life.step(on -> on.skipPlanned(next));
         GroupCheckpoints files = kept;
         // The loop of checkpoints may be busy for as long as the state is large.
-        parts
-            .services()
-            .resources()
-            .loops()
-            .background()
-            .execute(() -> storePlan(files, failure, next));
+        Executor background = parts.services().resources().loops().background();
+        background.execute(() -> storePlan(files, failure, next));
       }
     }
 
     /** The skip may count after this call has ended, and after a restart. Rule K5. */
     private void storePlan(GroupCheckpoints files, MachineFailure failure, long next) {
       try {
-        if (!StoredDispute.writePresent(files, life, () -> life.view().hasEnded())) {
-          end(Status.UNAVAILABLE, "the replica has ended: " + life.view().reason());
+        if (!StoredLife.writePresent(files, life, () -> life.view().hasEnded())) {
+          unavailable("the replica has ended: %s", life.view().reason());
           return;
         }
-        context
-            .loop()
-            .execute(() -> parts.survey().askBeforeSkip(answers -> decide(failure, answers, next)));
+        context.loop().execute(() -> parts.survey().askBeforeSkip(it -> decide(failure, it, next)));
       } catch (IOException failed) {
-        end(
-            Status.UNAVAILABLE,
-            "the planned skip cannot be stored: " + failed + ". Repeat the call on another node");
+        unavailable(
+            "the planned skip cannot be stored: %s. Repeat the call on another node", failed);
       }
     }
 
     private void decide(MachineFailure failure, Map<Integer, MachinesTold> answers, long next) {
-      if (endIfSkipped()) {
+      if (endIfSkipped()
+          || (proves == null && endIfRefused(describe(failure, answers).replicas()))) {
         return;
       }
-      ControlResult refusal =
-          proves == null
-              ? refusal(describe(failure, answers).replicas())
-              : proves.test(answers)
-                  ? null
-                  : ControlResult.of(Status.CONFLICT, "the command has not thrown everywhere");
       GroupView view = parts.view();
-      if (refusal != null) {
-        end(refusal.status(), refusal.detail());
+      if (proves != null && !proves.test(answers)) {
+        conflict("the command has not thrown everywhere");
       } else if (view.haltReason() != null || !view.membership().contains(context.node())) {
-        end(
-            Status.UNAVAILABLE,
-            "node "
-                + context.nodeLabel()
-                + " does not vote in the group. Repeat the call on a member that does");
+        unavailable(
+            "node %s does not vote in the group. Repeat the call on a member that does",
+            context.nodeLabel());
       } else if (!isMajorityStuck(failure, answers)) {
-        end(
-            Status.UNAVAILABLE,
+        unavailable(
             "no majority of the members has failed at the command. Start more of them. If a"
                 + " majority has executed it, deploy a machine that executes it too");
       } else if (view.chosenUpTo() >= next) {
@@ -337,46 +309,39 @@ public final class FailedCommands {
       return answer != null && (answer.getFailedAt() == instance || awaitsSkip(answer, failure));
     }
 
-    private @Nullable ControlResult refusal(List<Replica> replicas) {
-      List<Integer> executed =
-          nodes(
-              replicas,
-              each ->
-                  each.state() == State.EXECUTED
-                      || (each.state() == State.FAILED && !each.commands().contains(command)));
-      if (!executed.isEmpty()) {
-        return ControlResult.of(
-            Status.CONFLICT,
-            "the nodes "
-                + context.labels().ofNodes(executed)
-                + " have executed the command, or have failed at another one. So the command is not"
-                + " skipped. If the state of such a node is right, name it in \"resolve-dispute\"."
-                + " Otherwise stop these nodes, and name them as down");
-      }
+    private boolean endIfRefused(List<Replica> replicas) {
+      List<Integer> executed = nodes(replicas, this::hasPassed);
       List<Integer> behind = nodes(replicas, each -> each.state() == State.BEHIND);
-      if (!behind.isEmpty()) {
-        return ControlResult.of(
+      List<Integer> unknown = nodes(replicas, this::isUnknown);
+      if (!executed.isEmpty()) {
+        conflict(
+            "the nodes %s have executed the command, or have failed at another one. So the command"
+                + " is not skipped. If the state of such a node is right, name it in"
+                + " \"resolve-dispute\". Otherwise stop these nodes, and name them as down",
+            context.labels().ofNodes(executed));
+      } else if (!behind.isEmpty()) {
+        end(
             Status.NOT_CAUGHT_UP,
-            "the nodes "
-                + context.labels().ofNodes(behind)
-                + " have not reached the command yet. Repeat the call later");
+            "the nodes %s have not reached the command yet. Repeat the call later",
+            context.labels().ofNodes(behind));
+      } else if (!unknown.isEmpty()) {
+        unavailable(
+            "the members %s are down or wait for a state, and may have executed the command. Start"
+                + " them, or name them as down to skip the command anyway",
+            context.labels().ofNodes(unknown));
       }
-      Membership members = parts.view().membership();
-      List<Integer> unknown =
-          nodes(
-              replicas,
-              each ->
-                  each.state() == State.DOWN
-                      && members.contains(each.nodeId())
-                      && !down.contains(each.nodeId()));
-      return unknown.isEmpty()
-          ? null
-          : ControlResult.of(
-              Status.UNAVAILABLE,
-              "the members "
-                  + context.labels().ofNodes(unknown)
-                  + " are down or wait for a state, and may have executed the command. Start them,"
-                  + " or name them as down to skip the command anyway");
+      return hasEnded();
+    }
+
+    private boolean hasPassed(Replica replica) {
+      return replica.state() == State.EXECUTED
+          || (replica.state() == State.FAILED && !replica.commands().contains(command));
+    }
+
+    private boolean isUnknown(Replica replica) {
+      return replica.state() == State.DOWN
+          && parts.view().membership().contains(replica.nodeId())
+          && !down.contains(replica.nodeId());
     }
 
     /** The machines have stopped, so the result of the proposal does not tell its verdict. */
@@ -400,9 +365,7 @@ public final class FailedCommands {
     }
 
     private void endUndecided(Status status, String reason) {
-      end(
-          status,
-          "the decision is not in the log yet: " + reason + ". It is safe to repeat the call");
+      end(status, "the decision is not in the log yet: %s. It is safe to repeat the call", reason);
     }
 
     private boolean endIfSkipped() {
@@ -415,23 +378,12 @@ public final class FailedCommands {
           if (proves == null) {
             log.warn("Group {}: {}.", context.groupLabel(), done);
           }
-          end(Status.OK, done);
+          end(Status.OK, "%s", done);
           return true;
         }
       }
       return false;
     }
-
-    private void end(Status status, String detail) {
-      hasEnded = true;
-      context.callbacks().execute(() -> result.complete(ControlResult.of(status, detail)));
-    }
-  }
-
-  private static String commandsOf(MachineFailure failure) {
-    return failure.commands().isEmpty()
-        ? ", in a call without a command"
-        : ", in the commands " + failure.numbers();
   }
 
   private static List<Integer> nodes(List<Replica> replicas, Predicate<Replica> selected) {
@@ -443,28 +395,22 @@ public final class FailedCommands {
    * majority has acknowledged a later one. In a dispute, each state can be backed up.
    */
   public CompletableFuture<Long> lastForBackup() {
-    CompletableFuture<Long> result = new CompletableFuture<>();
-    ask(answers -> {
-      MachineFailure failure = life.view().failure();
-      long readable = parts.readableUpTo();
-      if (failure != null
-          && readable >= failure.instance()
-          && (life.view().isInDispute()
-              || (hasMajorityFailed(failure, answers)
-                  && !ReplicaSurvey.read(answers).hasExecuted(failure.instance())))) {
-        context.callbacks().execute(() -> result.complete(readable));
-      } else {
-        NodeException refusal =
-            new NodeException(
-                Status.UNAVAILABLE,
-                "the machines of group "
-                    + context.groupLabel()
-                    + " have stopped on node "
-                    + context.nodeLabel()
-                    + ", and other nodes may have a newer state. Use another node");
-        context.callbacks().execute(() -> result.completeExceptionally(refusal));
-      }
-    });
-    return result;
+    return surveyed(answers -> lastForBackup(ReplicaSurvey.read(answers)));
+  }
+
+  private long lastForBackup(Survey survey) {
+    MachineFailure failure = life.view().failure();
+    long readable = parts.readableUpTo();
+    if (failure != null
+        && readable >= failure.instance()
+        && (life.view().isInDispute()
+            || (survey.hasMajorityFailed(failure.instance(), context.node(), parts.roles().full())
+                && !survey.hasExecuted(failure.instance())))) {
+      return readable;
+    }
+    throw new NodeException(
+        Status.UNAVAILABLE,
+        "the machines of group %s have stopped on node %s, and other nodes may have a newer state. Use another node"
+            .formatted(context.groupLabel(), context.nodeLabel()));
   }
 }

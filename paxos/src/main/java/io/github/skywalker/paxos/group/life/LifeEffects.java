@@ -9,8 +9,8 @@ import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.paxos.group.survey.ReplicaSurvey;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.life.LifeEffect;
-import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.protocol.life.StateFault;
+import io.github.skywalker.paxos.protocol.life.Survey;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.util.ExceptionText;
 import java.util.Objects;
@@ -32,7 +32,6 @@ public final class LifeEffects {
   private final LifeLoop life;
   private final GroupLoop groupLoop;
   private final OutcomeHandler outcomes;
-  private final ReplicaSurvey survey;
 
   /** Null if the node keeps its data in memory. Such a replica is never rebuilt. */
   private final @Nullable RebuildSteps steps;
@@ -47,7 +46,6 @@ public final class LifeEffects {
     this.parts = parts;
     this.context = parts.context();
     this.life = parts.life();
-    this.survey = parts.survey();
     this.groupLoop = groupLoop;
     this.outcomes = outcomes;
     this.steps = steps;
@@ -58,8 +56,8 @@ public final class LifeEffects {
       case LifeEffect.Changed _ -> changed();
       case LifeEffect.StopMachines _ -> parts.applier().stop();
       case LifeEffect.UseSkips(var skips) -> parts.applier().skip(skips);
-      case LifeEffect.SkipAutomatically skip -> skipAutomatically(skip);
-      case LifeEffect.Skipped skipped -> skipped(skipped);
+      case LifeEffect.SkipAutomatically(var failure) -> skipAutomatically(failure);
+      case LifeEffect.Skipped(var failure, var resumes) -> skipped(failure, resumes);
       case LifeEffect.Report(var fault) -> report(fault);
       case LifeEffect.Repaired repaired -> repaired(repaired);
       case LifeEffect.Warn(var warning) ->
@@ -70,9 +68,9 @@ public final class LifeEffects {
       case LifeEffect.KeepLog _ -> groupLoop.post(new Event.WriteHint());
       case LifeEffect.HandOver(var node) -> handOver(node);
       case LifeEffect.SetTimer(var ticket, var nanos) ->
-          context.loop().at(nanos, () -> life.step(new LifeEvent.Tick(ticket)));
+          context.loop().at(nanos, () -> life.step(on -> on.tick(ticket)));
       case LifeEffect.AskReplicas(var ticket) -> askReplicas(ticket);
-      case LifeEffect.AskForState(var node, var at) -> survey.askForCheckpoint(node, at);
+      case LifeEffect.AskForState(var node, var at) -> parts.survey().askForCheckpoint(node, at);
       case LifeEffect.AwaitCheckpoint(var ticket) -> steps().awaitCheckpoint(ticket);
       case LifeEffect.Store marks -> steps().store(marks);
       case LifeEffect.DeleteState deletion -> steps().deleteState(deletion);
@@ -102,8 +100,7 @@ public final class LifeEffects {
     }
   }
 
-  private void skipAutomatically(LifeEffect.SkipAutomatically effect) {
-    MachineFailure failure = effect.failure();
+  private void skipAutomatically(MachineFailure failure) {
     OptionalLong proposed = Objects.requireNonNull(failure.first()).proposedNanos();
     if (proposed.isPresent() && failure.commands().getFirst().origin() == context.node()) {
       FailedCommands calls = new FailedCommands(parts, steps().kept());
@@ -111,8 +108,7 @@ public final class LifeEffects {
     }
   }
 
-  private void skipped(LifeEffect.Skipped effect) {
-    MachineFailure failure = effect.failure();
+  private void skipped(MachineFailure failure, boolean resumes) {
     log.warn(
         "Group {} skips command {} of instance {}, which has thrown: {}",
         context.groupLabel(),
@@ -120,7 +116,7 @@ public final class LifeEffects {
         failure.instance(),
         ExceptionText.quote(failure.problem()));
     context.observer().commandSkipped(parts.id(), failure.instance(), failure.problem());
-    if (effect.resumes()) {
+    if (resumes) {
       parts.applier().resume(() -> parts.services().resources().changes().publish(parts.id()));
     }
   }
@@ -172,10 +168,12 @@ public final class LifeEffects {
   }
 
   private void askReplicas(long ticket) {
-    survey.ask(answers -> {
-      var counted = survey.waits().withoutEnded(answers);
-      life.post(new LifeEvent.Surveyed(ticket, ReplicaSurvey.read(counted)));
-    });
+    parts
+        .survey()
+        .ask(answers -> {
+          Survey survey = ReplicaSurvey.read(parts.survey().waits().withoutEnded(answers));
+          life.post(on -> on.surveyed(ticket, survey));
+        });
   }
 
   private RebuildSteps steps() {

@@ -31,7 +31,6 @@ public final class LifeInputs {
         !isManaged || options.id() < Catalog.GROUP
             ? Setup.Origin.PROGRAM
             : options.id() == Catalog.GROUP ? Setup.Origin.LIBRARY : Setup.Origin.TYPE,
-        context.isWitness(),
         hasDisk,
         options.machines().stream().allMatch(machine -> machine.checkpoint().isPresent()),
         options.machines().stream().allMatch(MachineCalls::canDiscard),
@@ -46,20 +45,18 @@ public final class LifeInputs {
     GroupCheckpointing checkpointing = parts.checkpointing();
     GroupView view = parts.view();
     long newest = kept == null ? 0 : kept.newest();
-    long deleted = services.resources().storage().log().cleanedUpTo(parts.id());
-    long now = context.clock().nanos();
     MemberRoles roles = parts.roles();
     long witnesses =
         roles.witnesses().stream()
             .filter(node -> node != context.node() && services.peers().facts().isUp(node))
             .count();
     return new Situation(
-        now,
+        context.clock().nanos(),
         roles.full(),
         roles.isFull(context.node()) ? view.membership().majority() - (int) witnesses : 0,
         view.chosenUpTo(),
-        Longs.max(applier.appliedUpTo(), applier.heldUpTo(), newest, deleted),
-        Math.max(deleted, parts.status().coveredUpTo()),
+        Longs.max(applier.appliedUpTo(), applier.heldUpTo(), newest, parts.cleanedUpTo()),
+        parts.logBeginsAfter(),
         newest,
         kept == null ? 0 : kept.newestChecksum(),
         view.leads(),

@@ -11,24 +11,21 @@ import io.github.skywalker.machine.CommandPipeline;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.machine.history.HistoryFiles;
-import io.github.skywalker.paxos.group.checkpoint.CheckpointLoader;
-import io.github.skywalker.paxos.group.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.group.checkpoint.IntactCheckpoint;
 import io.github.skywalker.paxos.group.loop.GroupLoop;
 import io.github.skywalker.paxos.group.loop.GroupShutdown;
 import io.github.skywalker.paxos.group.loop.OutcomeHandler;
 import io.github.skywalker.paxos.group.loop.ReplicaParts;
-import io.github.skywalker.paxos.group.services.NodeServices;
 import io.github.skywalker.paxos.group.status.LifeLoop;
-import io.github.skywalker.paxos.group.status.ReplicaStatus;
+import io.github.skywalker.paxos.protocol.life.Life;
 import io.github.skywalker.paxos.protocol.life.LifeEffect;
-import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.protocol.life.Setup;
 import io.github.skywalker.paxos.protocol.life.StateFault;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.MachineLife;
+import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.ReplicaMachines;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.checkpoint.UnreadableCheckpoints;
@@ -37,10 +34,12 @@ import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,18 +56,14 @@ public final class RebuildSteps {
 
   private static final Logger log = LoggerFactory.getLogger(LifeLoop.class);
 
+  private final ReplicaParts parts;
   private final GroupContext context;
-  private final int group;
-  private final NodeServices services;
   private final LifeLoop life;
-  private final ReplicaStatus status;
   private final GroupLoop groupLoop;
   private final OutcomeHandler outcomes;
   private final Applier applier;
   private final GroupShutdown shutdown;
   private final GroupCheckpoints kept;
-  private final CheckpointScheduler checkpoints;
-  private final CheckpointLoader loader;
 
   /** The options with the newest machines and listeners. Thread: any. */
   private volatile GroupOptions options;
@@ -78,78 +73,79 @@ public final class RebuildSteps {
       GroupLoop groupLoop,
       OutcomeHandler outcomes,
       GroupShutdown shutdown,
-      GroupCheckpoints kept,
-      GroupCheckpointing checkpointing) {
+      GroupCheckpoints kept) {
     this.context = parts.context();
     this.options = context.options();
-    this.group = options.id();
-    this.services = parts.services();
+    this.parts = parts;
     this.life = parts.life();
-    this.status = parts.status();
     this.groupLoop = groupLoop;
     this.outcomes = outcomes;
     this.applier = parts.applier();
     this.shutdown = shutdown;
     this.kept = kept;
-    this.checkpoints = checkpointing.checkpoints();
-    this.loader = checkpointing.loading();
   }
 
   GroupCheckpoints kept() {
     return kept;
   }
 
+  private GroupCheckpointing checkpointing() {
+    return Objects.requireNonNull(parts.checkpointing());
+  }
+
+  private NodeResources resources() {
+    return parts.services().resources();
+  }
+
   /* The disk. */
 
   void awaitCheckpoint(long ticket) {
-    checkpoints.afterRunning(() -> life.post(new LifeEvent.StepDone(ticket)));
+    checkpointing().checkpoints().afterRunning(() -> life.post(on -> on.stepDone(ticket)));
   }
 
   /** A decision may ask for a checkpoint, and an idle group has no further step. */
   void considerCheckpoint() {
-    context.loop().execute(checkpoints::consider);
+    context.loop().execute(checkpointing().checkpoints()::consider);
   }
 
   void store(LifeEffect.Store marks) {
-    new Task(marks.ticket())
-        .last(
-            context.checkpointLoop(),
-            () -> {
-              if (marks.marksMachines()) {
-                kept.markers().noteLoading(0);
-              }
-              if (!marks.mark().isEmpty()) {
-                kept.markers().noteDamage(marks.mark());
-              }
-              if (marks.keepsSuspect()) {
-                kept.suspect().keepNewest();
-              }
-              if (!marks.skips().isEmpty()) {
-                kept.markers().skipped().write(marks.skips().encode());
-              }
-            });
+    Task task = new Task(marks.ticket());
+    task.run(context.checkpointLoop(), () -> write(task, marks));
+  }
+
+  private void write(Task task, LifeEffect.Store marks) throws IOException {
+    if (marks.marksMachines()) {
+      kept.markers().noteLoading(0);
+    }
+    if (!marks.mark().isEmpty()) {
+      kept.markers().noteDamage(marks.mark());
+    }
+    if (marks.keepsSuspect()) {
+      kept.suspect().keepNewest();
+    }
+    if (!marks.skips().isEmpty()) {
+      kept.markers().skipped().write(marks.skips().encode());
+    }
+    task.succeed();
   }
 
   /** Repeats a failed write, because a restart must not end the dispute. */
   void storeDispute() {
-    context
-        .checkpointLoop()
-        .execute(() -> {
-          LifeView now = life.view();
-          try {
-            var _ = StoredDispute.writePresent(kept, life, shutdown::isRemoved);
-          } catch (IOException failed) {
-            log.warn(
-                "Group {}: its dispute cannot be stored yet: {}",
-                context.groupLabel(),
-                failed.toString());
-            if (!now.hasEnded()) {
-              RunLoop loop = context.loop();
-              loop.execute(
-                  () -> loop.at(context.clock().nanos() + STORE_PAUSE_NANOS, this::storeDispute));
-            }
-          }
-        });
+    context.checkpointLoop().execute(this::writeDispute);
+  }
+
+  private void writeDispute() {
+    boolean hasEnded = life.view().hasEnded();
+    try {
+      var _ = StoredLife.writePresent(kept, life, shutdown::isRemoved);
+    } catch (IOException failed) {
+      log.warn("Group {}: its dispute cannot be stored yet: {}", kept.label(), failed.toString());
+      if (!hasEnded) {
+        RunLoop loop = context.loop();
+        loop.execute(
+            () -> loop.at(context.clock().nanos() + STORE_PAUSE_NANOS, this::storeDispute));
+      }
+    }
   }
 
   void deleteState(LifeEffect.DeleteState effect) {
@@ -161,7 +157,7 @@ public final class RebuildSteps {
         applier.queue()::inOrder,
         () -> {
           applier.discardState(effect.discardsMachines());
-          task.lastIfAwaited(context.checkpointLoop(), kept::deleteState);
+          task.last(kept::deleteState);
         });
   }
 
@@ -169,44 +165,42 @@ public final class RebuildSteps {
   void adopt(LifeEffect.Adopt effect) {
     long instance = effect.instance();
     new Task(effect.ticket())
-        .lastIfAwaited(
-            context.checkpointLoop(),
-            () -> {
-              Invariant.check(
-                  kept.newest() >= instance,
-                  "The checkpoint %d is adopted, but the newest one is %d",
-                  instance,
-                  kept.newest());
-              HistoryFiles history = services.resources().storage().history();
-              if (history != null) { // A restore of a key must not take rows of the former state.
-                history.forget(options.historyTime().toMillis(), group);
-              }
-              kept.markers().noteLoading(instance);
-              kept.markers().noteUnreadable(UnreadableCheckpoints.NONE);
-              kept.keep(0, each -> each == instance || each >= effect.keptFrom());
-              if (instance > 0) {
-                var _ = kept.manifest(instance); // Its checksum is known from now on.
-              }
-              kept.markers().forgetDamage();
-            });
+        .last(() -> {
+          Invariant.check(
+              kept.newest() >= instance,
+              "The checkpoint %d is adopted, but the newest one is %d",
+              instance,
+              kept.newest());
+          HistoryFiles history = resources().storage().history();
+          if (history != null) { // A restore of a key must not take rows of the former state.
+            history.forget(options.historyTime().toMillis(), parts.id());
+          }
+          kept.markers().noteLoading(instance);
+          kept.markers().noteUnreadable(UnreadableCheckpoints.NONE);
+          kept.keep(0, each -> each == instance || each >= effect.keptFrom());
+          if (instance > 0) {
+            var _ = kept.manifest(instance); // Its checksum is known from now on.
+          }
+          kept.markers().forgetDamage();
+        });
   }
 
   /* The machines. */
 
   /** See {@code Group.createMachines}. Thread: any. */
   public CompletableFuture<Void> createMachines(boolean keepsFiles, Callable<GroupOptions> create) {
-    Task task = new Task(LifeEvent.CreationFailed::new);
+    Task task = new Task(0, Life.Transition::creationFailed);
     return shutdown.replaceMachines(() -> {
       task.run(
           this::onOpeningLoop,
           () -> {
             GroupOptions next = create.call();
-            MachineLife machines = services.resources().machines().of(next);
+            MachineLife machines = resources().machines().of(next);
             shutdown.use(machines);
             machines.requireNew();
-            StoredStateCheck.claim(next, services.resources());
+            StoredStateCheck.claim(next, resources());
             options = next;
-            task.end(new LifeEvent.MachinesCreated(keepsFiles));
+            task.end(on -> on.machinesCreated(keepsFiles));
           });
       return task.done;
     });
@@ -219,12 +213,13 @@ public final class RebuildSteps {
         this::onOpeningLoop,
         () -> {
           CommandPipeline next = applier.pipeline().successor(source());
-          task.run(context.checkpointLoop(), () -> findCheckpoint(task, effect, next, skips));
+          task.runIfAwaited(
+              context.checkpointLoop(), () -> findCheckpoint(task, effect, next, skips));
         });
   }
 
   private ReplicaMachines source() {
-    return services.resources().machines().sourceOf(options);
+    return resources().machines().sourceOf(options);
   }
 
   /**
@@ -241,7 +236,8 @@ public final class RebuildSteps {
     boolean canReplace =
         origin != Setup.Origin.LIBRARY
             && replacement
-                >= Longs.max(least, logBeginsAfter(), now.dispute().decision().firstCheckpoint())
+                >= Longs.max(
+                    least, parts.logBeginsAfter(), now.dispute().decision().firstCheckpoint())
             && !applier.skips().span(replacement)
             && now.offersState();
     try {
@@ -253,9 +249,9 @@ public final class RebuildSteps {
     if (canReplace) {
       String next =
           replacement == 0 ? "the whole log" : "the checkpoint of instance " + replacement;
+      boolean canRenew = ReplicaMachines.canRenew(options);
       life.stepAtOnce(
-          new LifeEvent.CheckpointUnreadable(
-              why + ". The state is built from " + next, ReplicaMachines.canRenew(options)));
+          on -> on.checkpointUnreadable(why + ". The state is built from " + next, canRenew));
     }
     return canReplace;
   }
@@ -264,32 +260,29 @@ public final class RebuildSteps {
   private void findCheckpoint(
       Task task, LifeEffect.StartMachines effect, CommandPipeline next, Skips skips)
       throws IOException {
-    if (!life.awaits(task.ticket)) {
-      task.done.complete(null);
-      return;
-    }
     // A crash during a load may have left a half-replaced state. Rule C6.
     boolean isTrusted = effect.keepsFiles() && !kept.markers().isLoading();
     IntactCheckpoint.Found found =
         IntactCheckpoint.find(
             kept,
             skips,
-            logBeginsAfter(),
+            parts.logBeginsAfter(),
             instance ->
                 isTrusted
                     ? IntactCheckpoint.Use.by(next.machines(), instance)
                     : IntactCheckpoint.Use.ALL,
-            services::canFetchState);
+            parts.services()::canFetchState);
     StateFault fault = found == null ? null : found.fault();
     if (fault == null
         && found != null
-        && found.image().instance() < logBeginsAfter()
-        && services.canFetchState(status.view().membership())) {
+        && found.image().instance() < parts.logBeginsAfter()
+        && parts.services().canFetchState(parts.view().membership())) {
       // A full disk has taken the log while the replica went back to a named checkpoint.
       fault = StateFault.ofCheckpoints(RepairCause.NO_ROOM, "the log begins after the checkpoint");
     }
     if (fault != null) {
-      task.end(new LifeEvent.StateUnusable(task.ticket, fault));
+      StateFault proof = fault;
+      task.end(on -> on.stateUnusable(task.ticket, proof));
       return;
     } else if (found == null && next.machines().heldUpTo() > 0 && !isTrusted) {
       throw new IOException(
@@ -302,11 +295,6 @@ public final class RebuildSteps {
     task.run(
         context.loop(),
         () -> restart(task, next, found == null ? null : found.image(), isTrusted, effect.upTo()));
-  }
-
-  /** Thread: any. */
-  private long logBeginsAfter() {
-    return Math.max(status.coveredUpTo(), services.resources().storage().log().cleanedUpTo(group));
   }
 
   private void restart(
@@ -323,10 +311,10 @@ public final class RebuildSteps {
       state.restore(image);
     }
     long first = state.executedUpTo() + 1;
-    if (first <= logBeginsAfter()) {
+    if (first <= parts.logBeginsAfter()) {
       throw new IOException(
           "this node has no usable checkpoint, and its log begins after instance "
-              + logBeginsAfter()
+              + parts.logBeginsAfter()
               + ". Unless another member has the state, restore a backup");
     }
 
@@ -335,19 +323,19 @@ public final class RebuildSteps {
         context.groupLabel(),
         first,
         last);
-    services.peers().comparison().forget(group);
-    services.probe().rebuilt(group);
-    LifeEvent done = new LifeEvent.StepDone(task.ticket);
+    parts.services().peers().comparison().forget(parts.id());
+    parts.services().probe().rebuilt(parts.id());
+    Consumer<Life.Transition> done = on -> on.stepDone(task.ticket);
     life.step(done);
     applier.queue().restart(next, () -> life.awaits(task.ticket));
     applier.queue().inOrder(() -> task.done.complete(null));
     if (image != null) {
-      loader.load(image.instance(), state.time(), isTrusted);
+      checkpointing().loading().load(image.instance(), state.time(), isTrusted);
     }
     Runnable stopped = () -> {}; // The life learns of the cause in another way.
     applier.queue().inOrder(() -> applier.whenApplied(upTo, () -> life.post(done), stopped));
     applier.queue().replay(state, last);
-    loader.deleteUnreadableLater();
+    checkpointing().loading().deleteUnreadableLater();
     groupLoop.tellReadable();
     outcomes.renewListeners(options);
   }
@@ -360,16 +348,14 @@ public final class RebuildSteps {
   private final class Task {
     final long ticket;
     final CompletableFuture<Void> done = new CompletableFuture<>();
-    private final Function<String, LifeEvent> failure;
+    private final BiConsumer<Life.Transition, String> failure;
 
     Task(long ticket) {
-      this.ticket = ticket;
-      this.failure = reason -> new LifeEvent.StepFailed(ticket, reason);
+      this(ticket, (on, reason) -> on.stepFailed(ticket, reason));
     }
 
-    /** Creates a task that the life has not asked for by an effect. */
-    Task(Function<String, LifeEvent> failure) {
-      this.ticket = 0;
+    Task(long ticket, BiConsumer<Life.Transition, String> failure) {
+      this.ticket = ticket;
       this.failure = failure;
     }
 
@@ -383,7 +369,8 @@ public final class RebuildSteps {
               "Group {}: a step of its repair has failed.",
               context.groupLabel(),
               printable(failed));
-          end(failure.apply(ExceptionText.quote(failed)));
+          String reason = ExceptionText.quote(failed);
+          end(on -> failure.accept(on, reason));
         }
       });
     }
@@ -392,38 +379,39 @@ public final class RebuildSteps {
     void withMachines(Executor loop, Part part) {
       var _ =
           shutdown.reloadMachines(() -> {
-            run(loop, ifAwaited(part));
+            runIfAwaited(loop, part);
             return done;
           });
     }
 
-    void last(Executor loop, Part part) {
-      run(loop, andEnd(part));
-    }
-
-    void lastIfAwaited(Executor loop, Part part) {
-      run(loop, ifAwaited(andEnd(part)));
-    }
-
-    private Part andEnd(Part part) {
-      return () -> {
-        part.run();
-        end(new LifeEvent.StepDone(ticket));
-      };
-    }
-
     /** The files of a replica that has ended may belong to a new one. */
-    private Part ifAwaited(Part part) {
-      return () -> {
-        if (life.awaits(ticket)) {
-          part.run();
-        } else {
-          done.complete(null);
-        }
-      };
+    void runIfAwaited(Executor loop, Part part) {
+      run(
+          loop,
+          () -> {
+            if (life.awaits(ticket)) {
+              part.run();
+            } else {
+              done.complete(null);
+            }
+          });
     }
 
-    void end(LifeEvent result) {
+    /** Ends the step with a part on the checkpoint loop, unless it is abandoned. */
+    void last(Part part) {
+      runIfAwaited(
+          context.checkpointLoop(),
+          () -> {
+            part.run();
+            succeed();
+          });
+    }
+
+    void succeed() {
+      end(on -> on.stepDone(ticket));
+    }
+
+    void end(Consumer<Life.Transition> result) {
       context
           .loop()
           .execute(() -> {
@@ -434,6 +422,6 @@ public final class RebuildSteps {
   }
 
   private void onOpeningLoop(Runnable task) {
-    services.resources().loops().ofOpening(group).execute(task);
+    resources().loops().ofOpening(parts.id()).execute(task);
   }
 }

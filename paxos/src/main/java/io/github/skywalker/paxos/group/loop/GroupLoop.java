@@ -26,7 +26,7 @@ import io.github.skywalker.paxos.protocol.core.Ready;
 import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.protocol.core.Write;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
-import io.github.skywalker.paxos.protocol.life.LifeEvent;
+import io.github.skywalker.paxos.protocol.life.Life;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
@@ -273,7 +273,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
     loop.execute(() -> {
       List<Event> waiting = early;
       early = null;
-      life.step(new LifeEvent.Started());
+      life.step(Life.Transition::started);
       if (lostValueReader != null) {
         announce.run();
       }
@@ -561,7 +561,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
     }
     if (now.participation() != before.participation()
         || !Objects.equals(now.whyNotVoting(), before.whyNotVoting())) {
-      life.step(new LifeEvent.VotingChanged(now.participation(), now.whyNotVoting()));
+      life.step(on -> on.votingChanged(now.participation(), now.whyNotVoting()));
     }
   }
 

@@ -24,7 +24,6 @@ import io.github.skywalker.paxos.group.status.ReplicaStatus;
 import io.github.skywalker.paxos.group.survey.Comparisons;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.heartbeats.Shortages;
-import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.protocol.life.Setup;
 import io.github.skywalker.paxos.protocol.life.StateFault;
 import io.github.skywalker.paxos.runtime.GroupContext;
@@ -251,8 +250,7 @@ public final class MachineResults implements ApplyListener {
     if (DamagedStateException.isCauseOf(fault)
         && host.applier().machines().hasCheckpoints()
         && services.canFetchState(status.view().membership())) {
-      life.stepAtOnce(
-          new LifeEvent.FaultFound(StateFault.ofCheckpoints(RepairCause.DAMAGED_FILE, why)));
+      life.stepAtOnce(on -> on.faultFound(StateFault.ofCheckpoints(RepairCause.DAMAGED_FILE, why)));
       if (life.view().state() == GroupReport.State.REBUILDING) {
         return;
       }
@@ -266,22 +264,16 @@ public final class MachineResults implements ApplyListener {
       // A replica that waits keeps its vote. Rule G26.
       waitAt(instance, fault);
     } else {
-      life.post(new LifeEvent.ApplyFailed(why));
+      life.post(on -> on.applyFailed(why));
     }
   }
 
   /** Lets the replica keep its vote, until new machines have reached an instance. */
   private void waitAt(long instance, Throwable fault) {
     int machine = options.machines().get(0).machineId();
-    life.stepAtOnce(
-        new LifeEvent.StateUnavailable(
-            new MachineFailure(
-                options.id(),
-                instance,
-                machine,
-                ExceptionText.of(ExceptionText.rootOf(fault)),
-                fault,
-                List.of())));
+    String problem = ExceptionText.of(ExceptionText.rootOf(fault));
+    var failure = new MachineFailure(options.id(), instance, machine, problem, fault, List.of());
+    life.stepAtOnce(on -> on.stateUnavailable(failure));
   }
 
   @Override
@@ -293,9 +285,8 @@ public final class MachineResults implements ApplyListener {
             && last.machine() == failure.machine()
             && last.problem().equals(failure.problem());
     noteFailure(failure.instance(), isLogged ? null : failure.thrown());
-    // Its callers get the reason next.
-    life.stepAtOnce(
-        new LifeEvent.MachineFailed(failure, DamagedStateException.isCauseOf(failure.thrown())));
+    boolean isDamage = DamagedStateException.isCauseOf(failure.thrown());
+    life.stepAtOnce(on -> on.machineFailed(failure, isDamage)); // Its callers get the reason next.
   }
 
   @Override

@@ -24,7 +24,6 @@ import io.github.skywalker.paxos.group.status.DisputeCodec;
 import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.protocol.core.Outcome;
 import io.github.skywalker.paxos.protocol.life.Decision;
-import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.util.Interrupts;
@@ -128,7 +127,7 @@ public final class OutcomeHandler implements Outcome.Handler {
       learn(Skips.in(value, outcome.verdicts()), outcome.instance() - 1);
       Decision decision = DisputeCodec.decisionIn(outcome.instance(), value, outcome.verdicts());
       if (decision != null) {
-        parts.life().step(new LifeEvent.Decided(decision));
+        parts.life().step(on -> on.decided(decision));
       }
       applier
           .queue()
@@ -148,8 +147,8 @@ public final class OutcomeHandler implements Outcome.Handler {
   private void learn(Skips decisions, long addedUpTo) {
     for (int i = 0; i < decisions.all().size(); i++) {
       Skip skip = decisions.all().get(i);
-      long cleaned = parts.services().resources().storage().log().cleanedUpTo(options.id());
-      parts.life().step(new LifeEvent.SkipLearned(skip, addedUpTo, applier.heldUpTo(), cleaned));
+      long cleaned = parts.cleanedUpTo();
+      parts.life().step(on -> on.skipLearned(skip, addedUpTo, cleaned));
     }
   }
 
@@ -161,7 +160,7 @@ public final class OutcomeHandler implements Outcome.Handler {
         outcome.instance(),
         passedUpTo);
     passedUpTo = outcome.instance();
-    parts.life().step(new LifeEvent.Installed(outcome.instance()));
+    parts.life().step(on -> on.installed(outcome.instance()));
     Objects.requireNonNull(
             loader, "A checkpoint was installed in a group that is kept in memory only")
         .load(outcome.instance(), outcome.time(), machinesTrusted);

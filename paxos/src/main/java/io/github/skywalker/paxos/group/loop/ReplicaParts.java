@@ -16,6 +16,7 @@ import io.github.skywalker.paxos.group.survey.Comparisons;
 import io.github.skywalker.paxos.group.survey.ReplicaSurvey;
 import io.github.skywalker.paxos.protocol.core.Message;
 import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,21 @@ public record ReplicaParts(
 
   public MemberRoles roles() {
     return status.roles();
+  }
+
+  /** Returns the replica on a node, as heartbeats have reported it. */
+  public ReplicaFacts factsOf(int node) {
+    return services.peers().facts().find(node, id());
+  }
+
+  /** The last instance that is deleted from the log. */
+  public long cleanedUpTo() {
+    return services.resources().storage().log().cleanedUpTo(id());
+  }
+
+  /** The last instance that cannot be read from the log. */
+  public long logBeginsAfter() {
+    return Math.max(status.coveredUpTo(), cleanedUpTo());
   }
 
   public boolean isWitness() {

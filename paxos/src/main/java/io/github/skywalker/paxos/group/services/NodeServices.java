@@ -66,6 +66,11 @@ public record NodeServices(
     return resources.labels();
   }
 
+  /** The newest format that all nodes of the cluster read. */
+  public int finalizedFormat() {
+    return resources.storage().directory().finalizedFormat();
+  }
+
   /** Returns whether one of some members can send its state to this node. Rule H2. */
   public boolean canFetchState(Membership members) {
     return !peers.grants.rolesOf(members).fullExcept(resources.nodeId()).isEmpty();

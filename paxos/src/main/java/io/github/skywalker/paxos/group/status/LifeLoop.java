@@ -2,21 +2,21 @@ package io.github.skywalker.paxos.group.status;
 
 import io.github.skywalker.paxos.protocol.life.Life;
 import io.github.skywalker.paxos.protocol.life.LifeEffect;
-import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.protocol.life.Setup;
 import io.github.skywalker.paxos.protocol.life.Situation;
+import io.github.skywalker.paxos.protocol.life.StateFault;
+import io.github.skywalker.storage.checkpoint.ImmutableFileScan;
 import io.github.skywalker.util.RunLoop;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Steps the {@link Life} of a replica, and passes its effects on.
  *
  * <p>Thread: any, unless a method says otherwise. The life is guarded by this object.
  */
-public final class LifeLoop implements Supplier<LifeView>, Consumer<LifeEvent> {
+public final class LifeLoop {
 
   /** The other parts of the replica. */
   public interface Host {
@@ -46,12 +46,6 @@ public final class LifeLoop implements Supplier<LifeView>, Consumer<LifeEvent> {
     return view;
   }
 
-  /** Like {@link #view}. A method reference would cost each replica another object. */
-  @Override
-  public LifeView get() {
-    return view;
-  }
-
   /** Returns whether the state can be copied to another replica. */
   public boolean hasCheckpoints() {
     return life.setup().hasCheckpoints();
@@ -62,28 +56,27 @@ public final class LifeLoop implements Supplier<LifeView>, Consumer<LifeEvent> {
   }
 
   /** Steps the life on the group loop. */
-  public void post(LifeEvent event) {
+  public void post(Consumer<Life.Transition> event) {
     loop.execute(() -> step(event));
   }
 
+  /** Reports a damaged file that the state shares with the checkpoints. */
+  public void damaged(ImmutableFileScan.Damage damage) {
+    post(on -> on.faultFound(StateFault.ofFile(damage.file(), damage.problem())));
+  }
+
   /** Thread: group loop, or the thread that opens the group. */
-  public void step(LifeEvent event) {
+  public void step(Consumer<Life.Transition> event) {
     take(event).forEach(host::carryOut);
   }
 
-  /** Like {@link #stepAtOnce}, for the same reason as {@link #get}. */
-  @Override
-  public void accept(LifeEvent event) {
-    stepAtOnce(event);
-  }
-
   /** Changes the view before this method returns. The effects follow on the group loop. */
-  public void stepAtOnce(LifeEvent event) {
+  public void stepAtOnce(Consumer<Life.Transition> event) {
     List<LifeEffect> taken = take(event);
     loop.execute(() -> taken.forEach(host::carryOut));
   }
 
-  private List<LifeEffect> take(LifeEvent event) {
+  private List<LifeEffect> take(Consumer<Life.Transition> event) {
     Situation now = host.situation();
     synchronized (this) {
       List<LifeEffect> taken = life.step(event, now);

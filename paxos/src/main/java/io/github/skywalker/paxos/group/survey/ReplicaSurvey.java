@@ -16,9 +16,11 @@ import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.paxos.group.status.ReplicaStatus;
 import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.life.DisputeState;
-import io.github.skywalker.paxos.protocol.life.LifeEvent;
+import io.github.skywalker.paxos.protocol.life.Life;
 import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.protocol.life.Survey;
+import io.github.skywalker.paxos.protocol.life.Survey.Machines;
+import io.github.skywalker.paxos.protocol.life.Waiters;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.Inquiries;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec.MalformedMessageException;
@@ -48,14 +50,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaSurvey {
 
-  /** The part of the replica that is created after the survey. */
-  public interface Host {
-    /** Returns null if the node keeps its data in memory. */
-    @Nullable CheckpointScheduler checkpoints();
-  }
-
   /** The longest wait for a node that sends heartbeats. */
   private static final long PATIENCE_NANOS = 2_000_000_000L;
+
+  private static final long MIN_PAUSE_NANOS = 2_000_000;
 
   /** The log has the older ones. */
   private static final int MAX_TOLD_SKIPS = 64;
@@ -66,7 +64,9 @@ public final class ReplicaSurvey {
   private final ReplicaStatus status;
   private final LifeLoop life;
   private final Applier applier;
-  private final Host host;
+
+  /** Null if the node keeps its data in memory. */
+  private final @Nullable CheckpointScheduler scheduler;
 
   /** Null until the first survey. Thread: group loop. */
   private @Nullable Inquiries<MachinesTold> inquiries;
@@ -83,8 +83,8 @@ public final class ReplicaSurvey {
       ReplicaStatus status,
       LifeLoop life,
       Applier applier,
-      Host host) {
-    this.host = host;
+      @Nullable CheckpointScheduler scheduler) {
+    this.scheduler = scheduler;
     this.context = context;
     this.services = services;
     this.peers = services.peers();
@@ -105,16 +105,16 @@ public final class ReplicaSurvey {
     ask(this::runningReplicas, then);
   }
 
+  /** Like {@link #ask(Consumer)}, and no replica tries its failed command for a time. Rule K3. */
+  public void askBeforeSkip(Consumer<SortedMap<Integer, MachinesTold>> then) {
+    ask(this::runningReplicas, MachinesAsked.newBuilder().setPlansSkip(true).build(), then);
+  }
+
   /** Asks some nodes, and passes on their answers by node id. */
   public void ask(
       Supplier<? extends Collection<Integer>> nodes,
       Consumer<SortedMap<Integer, MachinesTold>> then) {
     ask(nodes, MachinesAsked.getDefaultInstance(), then);
-  }
-
-  /** Like {@link #ask(Consumer)}, and no replica tries its failed command for a time. Rule K3. */
-  public void askBeforeSkip(Consumer<SortedMap<Integer, MachinesTold>> then) {
-    ask(this::runningReplicas, MachinesAsked.newBuilder().setPlansSkip(true).build(), then);
   }
 
   /** Like {@link #ask(Supplier, Consumer)}, with a question that this replica may get too. */
@@ -144,27 +144,26 @@ public final class ReplicaSurvey {
     }
     inquiries.ask(
         nodes,
-        (node, id) ->
-            send(
-                node,
-                Envelope.newBuilder()
-                    .setMachinesAsked(
-                        question.toBuilder()
-                            .setId(id)
-                            .setWaitsAt(waitsAt())
-                            .setGeneration(life.generation())
-                            .setDispute(DisputeCodec.write(life.view().dispute())))),
+        (node, id) -> sendQuestion(node, question.toBuilder().setId(id)),
         Inquiries.Timing.repeated(PATIENCE_NANOS, pause),
         result -> then.accept(result.answers()));
   }
 
-  /** The catalog ends a replica that fails alone, so no replica keeps its log for one. */
-  private long waitsAt() {
+  private void sendQuestion(int node, MachinesAsked.Builder question) {
     LifeView now = life.view();
     MachineFailure failure = now.failure();
-    return now.isWaiting() && failure != null && context.options().id() != Catalog.GROUP
-        ? failure.instance()
-        : 0;
+    // The catalog ends a replica that fails alone, so no replica keeps its log for one.
+    if (now.isWaiting() && failure != null && context.options().id() != Catalog.GROUP) {
+      question.setWaitsAt(failure.instance());
+    }
+    question.setGeneration(life.generation()).setDispute(DisputeCodec.write(now.dispute()));
+    send(node, Envelope.newBuilder().setMachinesAsked(question));
+  }
+
+  /** Runs the next survey of a call that has begun at a time. The pauses grow with its age. */
+  public void pollLater(long since, Runnable poll) {
+    long now = context.clock().nanos();
+    context.loop().at(now + Math.clamp((now - since) / 4, MIN_PAUSE_NANOS, PATIENCE_NANOS), poll);
   }
 
   /** Returns the other running nodes with a replica that executes commands. */
@@ -186,18 +185,14 @@ public final class ReplicaSurvey {
   }
 
   public static Survey.Answer read(MachinesTold answer) {
-    Survey.Machines machines =
+    DisputeState dispute = DisputeCodec.read(answer.getDispute());
+    Machines machines =
         switch (answer.getState()) {
-          case RUNNING ->
-              DisputeCodec.read(answer.getDispute()).isOutvoted()
-                  ? Survey.Machines.OUTVOTED
-                  : Survey.Machines.RUNNING;
-          case FAILED -> Survey.Machines.FAILED;
-          case HALTED -> Survey.Machines.ENDED;
+          case RUNNING -> dispute.isOutvoted() ? Machines.OUTVOTED : Machines.RUNNING;
+          case FAILED -> Machines.FAILED;
+          case HALTED -> Machines.ENDED;
           case OUTDATED, UNRECOGNIZED ->
-              DisputeCodec.read(answer.getDispute()).lacksNamedState()
-                  ? Survey.Machines.OVERRULED
-                  : Survey.Machines.OUTDATED;
+              dispute.lacksNamedState() ? Machines.OVERRULED : Machines.OUTDATED;
         };
     return new Survey.Answer(
         machines,
@@ -206,7 +201,7 @@ public final class ReplicaSurvey {
         answer.getDeletedUpTo(),
         answer.getFailedAt(),
         answer.getMayDelete(),
-        answer.getDispute().hasEvidence(),
+        dispute,
         answer.getGeneration());
   }
 
@@ -239,22 +234,22 @@ public final class ReplicaSurvey {
       offer.run();
       return;
     }
-    Consumer<SortedMap<Integer, MachinesTold>> done =
-        answers -> {
-          SurveyedWaits known = new SurveyedWaits(life.view().dispute(), answers);
-          if (!known.mayKeepLogFor(node, from, context.node(), status.roles().full())) {
-            later.execute(offer);
-          }
-        };
-    context.loop().execute(() -> ask(done));
+    context
+        .loop()
+        .execute(() ->
+            ask(answers -> {
+              Waiters own = life.view().dispute().waiters();
+              if (!read(answers)
+                  .mayKeepLogFor(node, from, context.node(), status.roles().full(), own)) {
+                later.execute(offer);
+              }
+            }));
   }
 
   /** Asks a node to offer a checkpoint of an instance, or of a later one. */
   public void askForCheckpoint(int node, long instance) {
-    send(
-        node,
-        Envelope.newBuilder()
-            .setCheckpointWanted(CheckpointWanted.newBuilder().setInstance(instance)));
+    var wanted = CheckpointWanted.newBuilder().setInstance(instance);
+    send(node, Envelope.newBuilder().setCheckpointWanted(wanted));
   }
 
   /** Ends all rounds with the answers so far, because the group ends. */
@@ -290,7 +285,7 @@ public final class ReplicaSurvey {
     Runnable learning = learning(answer.getSkips());
     mailbox.execute(() -> {
       learning.run();
-      learn(answer.getDispute());
+      var _ = learn(answer.getDispute());
       if (inquiries != null) {
         inquiries.received(node, answer.getId(), answer);
       }
@@ -298,20 +293,20 @@ public final class ReplicaSurvey {
   }
 
   private void answer(int node, MachinesAsked question) {
-    learn(question.getDispute());
-    if (!context.isWitness()) {
-      waits().learn(node, question);
+    DisputeState told = learn(question.getDispute());
+    if (!context.isWitness() && (question.getWaitsAt() > 0 || !told.waiters().isEmpty())) {
+      var its = new Waiters.Waiter(node, question.getGeneration(), question.getWaitsAt(), false);
+      life.step(on -> on.waitsHeard(its, told));
     }
     if (question.getPlansSkip()) {
-      long planned = question.getDispute().getSkipPlannedAt();
-      life.step(new LifeEvent.SkipPlanned(Math.max(planned, status.view().chosenUpTo() + 1)));
+      long planned = Math.max(told.skipPlannedAt(), status.view().chosenUpTo() + 1);
+      life.step(on -> on.skipPlanned(planned));
     }
     send(node, Envelope.newBuilder().setMachinesTold(answer(question)));
   }
 
   private MachinesTold.Builder answer(MachinesAsked question) {
     MachinesTold.Builder answer = describe().setId(question.getId());
-    CheckpointScheduler scheduler = host.checkpoints();
     if (scheduler != null && question.getSavesFrom() > 0) {
       answer.setSaving(save(scheduler, question));
     } else if (scheduler != null && scheduler.claimsTrial()) {
@@ -347,7 +342,7 @@ public final class ReplicaSurvey {
             && !scheduler.isRunning()
             && (!known.isInLog() || known.instance() <= question.getAfter());
     if (pins) {
-      life.step(new LifeEvent.Named());
+      life.step(Life.Transition::named);
     }
     return answer
         .setIsPinned(pins && life.view().isPinned())
@@ -356,11 +351,12 @@ public final class ReplicaSurvey {
         .setIsRunning(scheduler.isRunning() || (saving != null && !isNamed));
   }
 
-  private void learn(DisputeRecord record) {
+  private DisputeState learn(DisputeRecord record) {
     DisputeState told = DisputeCodec.read(record);
     if (!context.isWitness() && !told.equals(DisputeState.NONE)) {
-      life.step(new LifeEvent.DisputeLearned(told));
+      life.step(on -> on.disputeLearned(told));
     }
+    return told;
   }
 
   /**
@@ -376,7 +372,7 @@ public final class ReplicaSurvey {
     }
     Runnable skipping = learning(skips);
     return () -> {
-      learn(DisputeRecord.newBuilder().setDecision(message.getDecision()).build());
+      var _ = learn(DisputeRecord.newBuilder().setDecision(message.getDecision()).build());
       skipping.run();
     };
   }
@@ -397,7 +393,7 @@ public final class ReplicaSurvey {
       long chosenUpTo = status.view().chosenUpTo();
       for (Skip skip : skips.all()) {
         if (!context.isWitness() && skip.decidedAt() > chosenUpTo) {
-          life.step(new LifeEvent.SkipLearned(skip, chosenUpTo, applier.heldUpTo(), 0));
+          life.step(on -> on.skipLearned(skip, chosenUpTo, 0));
         }
       }
     };
@@ -430,20 +426,17 @@ public final class ReplicaSurvey {
           .addAllCommands(failure.numbers())
           .setDetail(failure.problem());
     }
-    return present.isStopped() && !present.isOutvoted()
-        ? state
-            .setState(
-                present.stopReason() != null
-                    ? MachinesTold.State.OUTDATED
-                    : MachinesTold.State.HALTED)
-            .setDetail(String.valueOf(present.reason()))
-        : state;
+    if (present.isStopped() && !present.isOutvoted()) {
+      boolean isOutdated = present.stopReason() != null;
+      state.setState(isOutdated ? MachinesTold.State.OUTDATED : MachinesTold.State.HALTED);
+      state.setDetail(String.valueOf(present.reason()));
+    }
+    return state;
   }
 
   /** Thread: any. */
   private void send(int node, Envelope.Builder message) {
-    peers
-        .network()
-        .send(node, Network.Lane.PROMPT, message.setGroup(context.options().id()).build());
+    message.setGroup(context.options().id());
+    peers.network().send(node, Network.Lane.PROMPT, message.build());
   }
 }

@@ -11,7 +11,6 @@ import io.github.skywalker.paxos.group.status.ReplicaStatus;
 import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.life.DisputeState;
 import io.github.skywalker.paxos.protocol.life.Evidence;
-import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import java.util.ArrayList;
@@ -152,12 +151,12 @@ final class StateCapture implements StateComparison.Listener {
         (machine, digest) -> {
           Evidence named = decision.named();
           if (named != null && named.instance() == instance && named.machine() == machine) {
-            life.post(new LifeEvent.Replayed(decision, digest));
+            life.post(on -> on.replayed(decision, digest));
           }
         },
         () -> {
           if (decision.namesDigestOf(instance)) {
-            life.post(new LifeEvent.ProofEnded(decision, generation));
+            life.post(on -> on.proofEnded(decision, generation));
           }
         });
   }
@@ -169,7 +168,7 @@ final class StateCapture implements StateComparison.Listener {
     UNTOLD.incrementAndGet(this);
     Runnable tell =
         () -> {
-          life.step(new LifeEvent.Compared(found));
+          life.step(on -> on.compared(found));
           UNTOLD.decrementAndGet(this);
         };
     if (delayNanos == 0) {

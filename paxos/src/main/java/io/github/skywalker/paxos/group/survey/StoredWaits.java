@@ -3,16 +3,12 @@ package io.github.skywalker.paxos.group.survey;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.github.skywalker.paxos.group.services.NodeServices;
-import io.github.skywalker.paxos.group.status.DisputeCodec;
 import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.paxos.group.status.ReplicaStatus;
-import io.github.skywalker.paxos.protocol.life.DisputeState;
-import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.protocol.life.Waiters;
 import io.github.skywalker.paxos.runtime.GroupContext;
-import io.github.skywalker.proto.MachinesAsked;
 import io.github.skywalker.proto.MachinesTold;
 import java.util.Collection;
 import java.util.List;
@@ -34,33 +30,13 @@ public record StoredWaits(
     return services.peers().facts().find(node, context.options().id());
   }
 
-  /** Stores the wait of a node that asks, and those of the silent replicas that it names. */
-  void learn(int node, MachinesAsked question) {
-    DisputeState told = DisputeCodec.read(question.getDispute());
-    if (life.view().dispute().decision().supersedes(told.decision())) {
-      return; // The decision ends these waits.
-    }
-    if (question.getWaitsAt() > 0) {
-      var waiter = new Waiters.Waiter(node, question.getGeneration(), question.getWaitsAt(), false);
-      life.step(new LifeEvent.WaitHeard(waiter));
-    }
-    for (Waiters.Waiter each : told.waiters().all()) {
-      if (each.isSilent() && each.node() != context.node() && !nodes().contains(each.node())) {
-        // Only an own survey makes it silent, or a wait that is gone would be passed back and
-        // forth.
-        var waiter = new Waiters.Waiter(each.node(), each.generation(), each.instance(), false);
-        life.step(new LifeEvent.WaitHeard(waiter));
-      }
-    }
-  }
-
   void forgetGone() {
     Waiters known = life.view().dispute().waiters();
     for (Waiters.Waiter each : Iterables.concat(known.all(), known.passed())) {
       boolean isMember = status.view().membership().contains(each.node());
       if (services.facts().hasLostState(each.node(), isMember)
           || (!isMember && factsOf(each.node()).isAbsent())) {
-        life.post(new LifeEvent.ReplicaGone(each.node()));
+        life.post(on -> on.replicaGone(each.node()));
       }
     }
   }

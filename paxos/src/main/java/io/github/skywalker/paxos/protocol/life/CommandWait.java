@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.protocol.life;
 
 import io.github.skywalker.machine.MachineFailure;
-import io.github.skywalker.util.Labels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -18,7 +17,7 @@ final class CommandWait {
 
   private MachineFailure failure;
   private final long since;
-  private final Labels labels;
+  private final Setup setup;
   private String reason;
   private boolean provesDamage;
 
@@ -41,27 +40,32 @@ final class CommandWait {
   private boolean expectsSkip;
 
   CommandWait(MachineFailure failure, boolean provesDamage, Situation now, Setup setup) {
-    this.labels = setup.labels();
-    this.provesDamage = provesDamage;
-    this.failure = failure;
-    this.shortageAdvice = shortageAdvice(failure);
+    this.setup = setup;
     this.since = now.nanos();
     this.expectsSkip = failure.first() != null;
-    this.reason = failure.describe(labels) + advice(failure, setup.hasDisk());
+    failed(failure, provesDamage);
   }
 
-  private static String shortageAdvice(MachineFailure failure) {
-    return failure
-        .lackedResource()
-        .map(lack -> ". If this process lacks " + lack + ", correct only this node. Otherwise,")
-        .orElse("");
+  /** Notes the first failure, or that of an attempt at the same instance. */
+  void failed(MachineFailure thrown, boolean isProof) {
+    failure = thrown;
+    provesDamage = isProof;
+    shortageAdvice =
+        thrown
+            .lackedResource()
+            .map(lack -> ". If this process lacks " + lack + ", correct only this node. Otherwise,")
+            .orElse("");
+    reason =
+        thrown.describe(setup.labels())
+            + localAdvice()
+            + " all nodes execute the same value, so the group probably halts on each of them"
+            + (setup.hasDisk() ? remedy() : "");
   }
 
   /** Begins the advice. A command can imitate any exception, so a local cause is never certain. */
-  private String localAdvice(MachineFailure failure) {
-    String shortage = shortageAdvice(failure);
-    if (!shortage.isEmpty()) {
-      return shortage;
+  private String localAdvice() {
+    if (!shortageAdvice.isEmpty()) {
+      return shortageAdvice;
     }
     Throwable thrown = failure.thrown();
     return provesDamage || thrown instanceof IOException || thrown instanceof UncheckedIOException
@@ -69,28 +73,13 @@ final class CommandWait {
         : ";";
   }
 
-  private String advice(MachineFailure failure, boolean canSkip) {
-    String mend =
-        localAdvice(failure)
-            + " all nodes execute the same value, so the group probably halts on each of them";
-    if (!canSkip) {
-      return mend;
-    }
-    return mend
-        + ". Deploy a corrected machine"
-        + (failure.commands().isEmpty()
-            ? ""
-            : ", or skip the command: see \"skywalker failed-command "
-                + labels.asArgument(failure.group())
-                + '"');
+  private String remedy() {
+    String skip = ", or skip the command: see \"skywalker failed-command " + groupArgument() + '"';
+    return ". Deploy a corrected machine" + (failure.commands().isEmpty() ? "" : skip);
   }
 
-  /** Notes that an attempt has failed at the same instance, perhaps for another cause. */
-  void failedAgain(MachineFailure next, boolean isProof) {
-    provesDamage = isProof;
-    failure = next;
-    shortageAdvice = shortageAdvice(next);
-    reason = next.describe(labels) + advice(next, true);
+  private String groupArgument() {
+    return setup.labels().asArgument(failure.group());
   }
 
   MachineFailure failure() {
@@ -108,10 +97,7 @@ final class CommandWait {
         + (shortageAdvice.isEmpty() ? ". Either" : shortageAdvice + " either")
         + " state may be the wrong one. Remove the cause; only if that node is right,"
         + " take its state with \"skywalker resolve-dispute "
-        + labels.asArgument(failure.group())
-        + " "
-        + labels.ofNode(source)
-        + '"';
+        + "%s %s\"".formatted(groupArgument(), setup.labels().ofNode(source));
   }
 
   /** Whether the other replicas have had their chance to execute the command, and none has. */
@@ -127,25 +113,22 @@ final class CommandWait {
     return failsOnMajority;
   }
 
-  void surveyed(Survey survey, int self, Situation now) {
+  void surveyed(Survey survey, Situation now) {
+    int self = setup.node();
     long instance = failure.instance();
     List<Integer> executors = survey.nodes(answer -> answer.hasExecuted(instance));
     if (executor == 0 && !executors.isEmpty()) {
       executor = executors.get(0);
       chosenByExecutor = Objects.requireNonNull(survey.answers().get(executor)).chosenUpTo();
     }
-    source =
-        survey.nodes(answer -> answer.runs() && answer.hasExecuted(instance)).stream()
-            .findFirst()
-            .orElse(0);
-    boolean mayStillExecute =
-        now.nanos() - since < PATIENCE_NANOS
-            && !survey.nodes(answer -> answer.machines() == Survey.Machines.RUNNING).isEmpty();
+    List<Integer> running = survey.nodes(answer -> answer.runs() && answer.hasExecuted(instance));
+    source = running.isEmpty() ? 0 : running.getFirst();
+    boolean isRecent = now.nanos() - since < PATIENCE_NANOS;
+    boolean mayStillExecute = isRecent && !survey.nodes(Survey.Answer::serves).isEmpty();
     expectsSkip &=
         executor == 0
-            && now.nanos() - since < PATIENCE_NANOS
-            && now.fullMembers().stream()
-                .allMatch(node -> node == self || survey.answers().containsKey(node));
+            && isRecent
+            && survey.heard(self, now.fullMembers()) == now.fullMembers().size();
     isConfirmed = executor == 0 && !mayStillExecute && !expectsSkip;
     boolean isMajorityWithWitnesses =
         now.neededFullMembers() > 0
@@ -171,9 +154,7 @@ final class CommandWait {
   }
 
   String describeDifference() {
-    return failure.describe(labels)
-        + "; node "
-        + labels.ofNode(source == 0 ? executor : source)
-        + " has executed this instance";
+    String node = setup.labels().ofNode(source == 0 ? executor : source);
+    return failure.describe(setup.labels()) + "; node " + node + " has executed this instance";
   }
 }

@@ -11,6 +11,7 @@ import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.Rare;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,13 +37,15 @@ public final class Life {
   /** The time in which the entry that names a checkpoint is expected. Rule H9. */
   private static final long PIN_NANOS = 10_000_000_000L;
 
+  private static final long FIRST_PAUSE_NANOS = 1_000_000_000L;
+  private static final long MAX_PAUSE_NANOS = 60_000_000_000L;
+
   private final Setup setup;
   private final Output out = new Output();
-  private final Backoff backoff = new Backoff();
   private final Polls polls;
 
-  /** Null until another replica waits. */
-  private @Nullable WaiterWatch waiters;
+  /** The surveys of the other replicas that wait; null if none does. Rule K7. */
+  private @Nullable Polls waiterPolls;
 
   private Skips skips;
   private DisputeState dispute;
@@ -71,11 +74,16 @@ public final class Life {
   /** Why the last attempt has failed; null if none has. */
   private @Nullable String setback;
 
+  /** The pause after the last failed attempt; 0 if none has failed. */
+  private long pauseNanos;
+
   /** The timer that ends {@link LifeView#isPinned}; no ticket if nothing is pinned. */
   private long pin = Output.NO_TICKET;
 
   /** The offer for which the state is deleted if the present survey allows it; null for none. */
-  private LifeEvent.@Nullable RoomLacked claim;
+  private @Nullable Offer claim;
+
+  private record Offer(long bytes, List<Integer> fullMembers) {}
 
   /**
    * Creates the life of a replica that is being opened.
@@ -114,12 +122,12 @@ public final class Life {
   }
 
   /** Handles an event, and returns the effects. A broken rule ends the replica. */
-  public List<LifeEffect> step(LifeEvent event, Situation now) {
+  public List<LifeEffect> step(Consumer<Transition> event, Situation now) {
     if (endReason != null) {
       return List.of();
     }
     try {
-      new Transition(now).take(event);
+      event.accept(new Transition(now));
       check();
     } catch (Invariant.Breach breach) {
       var _ = out.take();
@@ -220,6 +228,12 @@ public final class Life {
     return rebuild != null && rebuild.step() == step;
   }
 
+  /** The pauses between the attempts to start the machines grow. Rule H7. */
+  private long nextPause() {
+    pauseNanos = Math.clamp(2 * pauseNanos, FIRST_PAUSE_NANOS, MAX_PAUSE_NANOS);
+    return pauseNanos;
+  }
+
   private void end(String reason) {
     endReason = reason;
     out.add(new LifeEffect.End(reason));
@@ -232,53 +246,21 @@ public final class Life {
     }
   }
 
-  /** The handling of one event. */
-  private final class Transition {
-
+  /**
+   * The handling of one event. Each public method is an event. One with a ticket answers the {@link
+   * LifeEffect} with that ticket, and is ignored if the replica has begun another step since.
+   */
+  public final class Transition {
     private final Situation now;
 
-    Transition(Situation now) {
+    private Transition(Situation now) {
       this.now = now;
-    }
-
-    void take(LifeEvent event) {
-      switch (event) {
-        case LifeEvent.Started _ -> started();
-        case LifeEvent.VotingChanged changed -> votingChanged(changed);
-        case LifeEvent.MachineFailed(var thrown, var proves) -> machineFailed(thrown, proves);
-        case LifeEvent.ApplyFailed(var reason) -> applyFailed(reason);
-        case LifeEvent.StateUnavailable(var cause) -> stateUnavailable(cause);
-        case LifeEvent.CheckpointUnreadable unreadable -> checkpointUnreadable(unreadable);
-        case LifeEvent.FaultFound(var fault) -> faultFound(fault);
-        case LifeEvent.SkipPlanned(var decidedAt) -> skipPlanned(decidedAt);
-        case LifeEvent.SkipLearned learned -> skipLearned(learned);
-        case LifeEvent.Installed(var instance) -> installed(instance);
-        case LifeEvent.RoomLacked offer -> roomLacked(offer);
-        case LifeEvent.SpaceNeeded _ -> spaceNeeded();
-        case LifeEvent.Compared(var evidence) -> compared(evidence);
-        case LifeEvent.Replayed(var of, var own) -> prove(of, dispute.replayed(own, skips));
-        case LifeEvent.ProofEnded(var of, var its) ->
-            prove(of, its == generation() ? dispute.withoutDigest() : dispute);
-        case LifeEvent.DisputeLearned(var told) -> disputeLearned(told);
-        case LifeEvent.Named _ -> named();
-        case LifeEvent.Decided(var decision) -> decided(decision);
-        case LifeEvent.WaitHeard(var waiter) -> waitHeard(waiter);
-        case LifeEvent.ReplicaGone(var node) -> setWaiters(dispute.waiters().withoutNode(node));
-        case LifeEvent.StateComplete(var node) -> stateComplete(node);
-        case LifeEvent.StateReceived(var at, var checksum) -> stateReceived(at, checksum);
-        case LifeEvent.MachinesCreated(var hasKeptFiles) -> machinesCreated(hasKeptFiles);
-        case LifeEvent.CreationFailed(var reason) -> creationFailed(reason);
-        case LifeEvent.StepDone(var ticket) -> stepDone(ticket);
-        case LifeEvent.StepFailed failed -> stepFailed(failed);
-        case LifeEvent.StateUnusable unusable -> stateUnusable(unusable);
-        case LifeEvent.Tick(var ticket) -> tick(ticket);
-        case LifeEvent.Surveyed surveyed -> surveyed(surveyed);
-      }
     }
 
     /* The core. */
 
-    private void started() {
+    /** The replica begins to take part in its group. */
+    public void started() {
       hasStarted = true;
       replayUpTo = now.chosenUpTo();
       if (dispute.isOpen()) {
@@ -297,17 +279,19 @@ public final class Life {
       return dispute.isUnproven() && named != null && now.storedUpTo() >= named.instance();
     }
 
-    private void votingChanged(LifeEvent.VotingChanged event) {
-      participation = event.participation();
-      whyNotVoting = event.reason();
+    /** The core has ceased to vote for a reason, or votes again. */
+    public void votingChanged(Participation next, @Nullable String reason) {
+      participation = next;
+      whyNotVoting = reason;
       if (participation == Participation.ENDED) {
-        endReason = String.valueOf(event.reason());
+        endReason = String.valueOf(reason);
       }
     }
 
     /* Faults. */
 
-    private void machineFailed(MachineFailure thrown, boolean provesDamage) {
+    /** A machine has thrown. Some exceptions prove that its files are damaged. */
+    public void machineFailed(MachineFailure thrown, boolean provesDamage) {
       beginWait(thrown, provesDamage);
       if (wait != null && wait.expectsSkip()) {
         out.add(new LifeEffect.SkipAutomatically(thrown));
@@ -340,16 +324,16 @@ public final class Life {
       }
       keepLog();
       if (!wait.expectsSkip()) {
-        planAttempts(thrown, backoff.next());
+        planAttempts(thrown, nextPause());
       }
       proceed();
     }
 
     /** The factory gives new machines for another attempt. Rule K2. */
-    private void planAttempts(MachineFailure thrown, long pauseNanos) {
+    private void planAttempts(MachineFailure thrown, long firstPause) {
       if (setup.origin() == Setup.Origin.TYPE) {
         rebuild = Rebuild.ofOwnState(setup, out, thrown);
-        rebuild.pause(pauseNanos);
+        rebuild.pause(firstPause);
       }
     }
 
@@ -359,7 +343,7 @@ public final class Life {
       out.add(new LifeEffect.StopMachines());
       keepLog();
       boolean isPlanned = dispute.skipPlannedAt() > thrown.instance();
-      planAttempts(thrown, isPlanned ? SKIP_PAUSE_NANOS : backoff.next());
+      planAttempts(thrown, isPlanned ? SKIP_PAUSE_NANOS : nextPause());
       if (rebuild != null) {
         rebuild.advance(skips, now);
       }
@@ -370,16 +354,17 @@ public final class Life {
       attempts.spoil();
       if (isSameInstance) {
         failure = thrown;
-        Objects.requireNonNull(wait).failedAgain(thrown, provesDamage);
+        Objects.requireNonNull(wait).failed(thrown, provesDamage);
         setback = null;
-        attempts.pause(backoff.next());
+        attempts.pause(nextPause());
         proceed();
       } else {
         retry(thrown.describe(setup.labels()));
       }
     }
 
-    private void skipPlanned(long decidedAt) {
+    /** The failed command is about to be skipped, so no attempt may execute it. Rule K3. */
+    public void skipPlanned(long decidedAt) {
       if (wait != null) {
         // A checkpoint before the skip could contain the command. Rule K5.
         setDispute(dispute.withSkipPlannedAt(decidedAt));
@@ -392,7 +377,8 @@ public final class Life {
       }
     }
 
-    private void applyFailed(String reason) {
+    /** A value or a checkpoint cannot be applied, although no command has thrown. */
+    public void applyFailed(String reason) {
       if (isAt(Step.LOADING) && setup.origin() == Setup.Origin.TYPE) {
         Objects.requireNonNull(rebuild).spoil();
         retry(reason);
@@ -401,7 +387,11 @@ public final class Life {
       }
     }
 
-    private void stateUnavailable(MachineFailure cause) {
+    /**
+     * The process lacks open files, memory or permissions outside a command, or a machine on an
+     * ephemeral node has thrown in a load. New machines must reach the instance of the cause.
+     */
+    public void stateUnavailable(MachineFailure cause) {
       if (setup.origin() == Setup.Origin.TYPE && !isAt(Step.LOADING)) {
         machineFailed(cause, false);
       } else {
@@ -409,17 +399,23 @@ public final class Life {
       }
     }
 
-    /** The release may be at fault, so an earlier state is rebuilt. Rule C27. */
-    private void checkpointUnreadable(LifeEvent.CheckpointUnreadable event) {
-      Rebuild begun = repair(StateFault.ofMachines(RepairCause.FAILED_MACHINE, event.reason()));
+    /**
+     * A machine has failed to load a checkpoint. The release may be at fault, so an earlier state
+     * is rebuilt. Rule C27.
+     *
+     * @param canRenew whether the next start of the machines creates new ones by itself
+     */
+    public void checkpointUnreadable(String reason, boolean canRenew) {
+      Rebuild begun = repair(StateFault.ofMachines(RepairCause.FAILED_MACHINE, reason));
       failure = null;
-      if (!event.canRenew()) {
+      if (!canRenew) {
         begun.spoil();
       }
       proceed();
     }
 
-    private void faultFound(StateFault fault) {
+    /** There is proof that the present state is faulty. */
+    public void faultFound(StateFault fault) {
       if (rebuild != null && rebuild.isMarked()) {
         return;
       }
@@ -434,20 +430,23 @@ public final class Life {
       }
     }
 
-    /** A state that contains the skipped command must be built again. Rule K4. */
-    private void skipLearned(LifeEvent.SkipLearned event) {
-      Skip skip = event.skip();
+    /**
+     * A state that contains the skipped command must be built again. Rule K4.
+     *
+     * @param addedUpTo the last instance that was passed to the machines
+     * @param cleanedUpTo an instance up to which the log is deleted
+     */
+    public void skipLearned(Skip skip, long addedUpTo, long cleanedUpTo) {
       if (skips.all().contains(skip)) {
         return;
       }
       // No state before the deleted part of the log is executed again.
-      skips = skips.concerning(event.cleanedUpTo() + 1, Long.MAX_VALUE).with(skip);
+      skips = skips.concerning(cleanedUpTo + 1, Long.MAX_VALUE).with(skip);
       MachineFailure own = wait != null && wait.failure().isEndedBy(skip) ? wait.failure() : null;
       MachineFailure.First first = own == null ? null : own.first();
       boolean resumes = first != null && first.isUndone() && wait != null && wait.expectsSkip();
       // A machine with its own state is ahead of a log that has failed or stalled before a crash.
-      boolean isPassed =
-          !resumes && (skip.instance() <= event.addedUpTo() || skip.spans(event.storedUpTo()));
+      boolean isPassed = !resumes && (skip.instance() <= addedUpTo || skip.spans(now.storedUpTo()));
       if (isPassed) { // The machines stop first, because they may not have reached the command yet.
         String detail =
             "command " + skip.command() + " of instance " + skip.instance() + " is skipped";
@@ -479,7 +478,8 @@ public final class Life {
       }
     }
 
-    private void installed(long instance) {
+    /** A checkpoint has replaced the executed state of the core, and the machines must load it. */
+    public void installed(long instance) {
       loads++;
       // Such a checkpoint may contain the skipped command. Rule K5.
       if (skips.span(instance) && (rebuild == null || !rebuild.isMarked())) {
@@ -492,7 +492,8 @@ public final class Life {
       }
     }
 
-    private void roomLacked(LifeEvent.RoomLacked event) {
+    /** An offered checkpoint with these full members fits only in place of the present state. */
+    public void roomLacked(long bytes, List<Integer> fullMembers) {
       boolean canDelete = setup.canDiscard() || setup.origin() == Setup.Origin.TYPE;
       if (hasStarted
           && canDelete
@@ -502,11 +503,13 @@ public final class Life {
           && !dispute.isOpen()
           && (rebuild == null || isAt(Step.FETCHING))) {
         polls.begin();
-        claim = event; // The answers of this replica show it before its own survey begins.
+        // The answers of this replica show the claim before its own survey begins.
+        claim = new Offer(bytes, fullMembers);
       }
     }
 
-    private void spaceNeeded() {
+    /** The node needs disk space, which a newer checkpoint of another node may free. */
+    public void spaceNeeded() {
       if (rebuild != null) {
         rebuild.refresh(skips, now);
       } else if (hasStarted && setup.hasDisk() && !polls.areRunning()) {
@@ -516,7 +519,8 @@ public final class Life {
 
     /* Disputes. */
 
-    private void compared(Evidence found) {
+    /** This node has found different digests. */
+    public void compared(Evidence found) {
       if (setup.hasDisk()) {
         follow(dispute.compared(found, setup.node(), skips));
       } else {
@@ -526,13 +530,21 @@ public final class Life {
       }
     }
 
-    private void prove(Decision of, DisputeState next) {
+    /** The machines have executed the log up to the digest that a decision names. Rule H11. */
+    public void replayed(Decision of, Evidence.Digest own) {
       if (of.equals(dispute.decision())) {
-        follow(next);
+        follow(dispute.replayed(own, skips));
       }
     }
 
-    private void disputeLearned(DisputeState told) {
+    /** The attempt to compute that digest has ended, after any call of {@link #replayed}. */
+    public void proofEnded(Decision of, long itsGeneration) {
+      if (of.equals(dispute.decision()) && itsGeneration == generation()) {
+        follow(dispute.withoutDigest());
+      }
+    }
+
+    public void disputeLearned(DisputeState told) {
       Decision its = told.decision();
       if (its.supersedes(dispute.decision()) && !its.repeats(dispute.decision())) {
         heardOf(its);
@@ -556,15 +568,16 @@ public final class Life {
       return now.chosenUpTo() == 0 && now.heldUpTo() == 0;
     }
 
-    private void named() {
+    /** An operator is about to name the newest checkpoint of this replica. Rule H9. */
+    public void named() {
       if (view.isRevocable() || (rebuild == null && wait == null)) {
         pin = out.newTicket();
         out.add(new LifeEffect.SetTimer(pin, now.nanos() + PIN_NANOS));
       }
     }
 
-    /** Only machines that begin from the named checkpoint pass the entry. Rule H10. */
-    private void decided(Decision entry) {
+    /** Only machines that begin from the named checkpoint pass this entry of the log. Rule H10. */
+    public void decided(Decision entry) {
       if (entry.repeats(dispute.decision())) {
         Rare.reached("H9: two calls name the same checkpoint");
         return;
@@ -616,6 +629,24 @@ public final class Life {
       }
     }
 
+    /** Stores a wait that a node reports, and those of the silent replicas that it names. */
+    public void waitsHeard(Waiters.Waiter its, DisputeState told) {
+      if (dispute.decision().supersedes(told.decision())) {
+        return; // The decision ends these waits.
+      }
+      if (its.instance() > 0) {
+        waitHeard(its);
+      }
+      for (Waiters.Waiter each : told.waiters().all()) {
+        if (each.isSilent()
+            && each.node() != setup.node()
+            && !dispute.waiters().nodes().contains(each.node())) {
+          // Only an own survey makes it silent, or an ended wait would be passed back and forth.
+          waitHeard(each.withSilence(false));
+        }
+      }
+    }
+
     /** Keeps the log for a replica that waits, because its state may be the right one. Rule K7. */
     private void waitHeard(Waiters.Waiter waiter) {
       if (wait != null && wait.failure().instance() == waiter.instance()) {
@@ -629,10 +660,30 @@ public final class Life {
 
     /** Begins the surveys of the waiting replicas if they are needed. Returns whether it has. */
     private boolean watchWaiters() {
-      if (waiters == null && !dispute.waiters().isEmpty()) {
-        waiters = new WaiterWatch(setup, out);
+      if (waiterPolls != null || dispute.waiters().isEmpty()) {
+        return false;
       }
-      return waiters != null && waiters.begin(dispute.waiters());
+      waiterPolls = new Polls(setup, out);
+      waiterPolls.begin();
+      return true;
+    }
+
+    private void followWaiters(Polls watch, Survey survey) {
+      Waiters next = dispute.waiters().after(survey, now.newestCheckpoint());
+      if (next.hasSilentOne() && !dispute.waiters().hasSilentOne()) {
+        out.add(new LifeEffect.Warn(Objects.requireNonNull(next.describe(setup.labels()))));
+      }
+      if (next.isEmpty()) {
+        waiterPolls = null;
+      } else {
+        watch.repeatLater(now);
+      }
+      setWaiters(next);
+    }
+
+    /** The state of another replica no longer exists, or an operator has removed that replica. */
+    public void replicaGone(int node) {
+      setWaiters(dispute.waiters().withoutNode(node));
     }
 
     private void setWaiters(Waiters next) {
@@ -666,7 +717,7 @@ public final class Life {
       if (present == null) {
         present = new Rebuild(setup, out, fault);
         rebuild = present;
-        backoff.reset();
+        pauseNanos = 0;
         setback = null;
       }
       present.add(fault);
@@ -707,13 +758,15 @@ public final class Life {
       }
     }
 
-    private void stateComplete(int node) {
+    /** A checkpoint of a node is complete, and becomes durable if the replica accepts that node. */
+    public void stateComplete(int node) {
       if (rebuild != null && view.acceptsState(node == now.predecessor(), isEmpty())) {
         rebuild.admit();
       }
     }
 
-    private void stateReceived(long instance, int checksum) {
+    /** A checkpoint of another node is durable on this node. */
+    public void stateReceived(long instance, int checksum) {
       if (rebuild != null) {
         Step before = rebuild.step();
         rebuild.received(instance, checksum, skips, now);
@@ -723,7 +776,8 @@ public final class Life {
       }
     }
 
-    private void machinesCreated(boolean hasKeptFiles) {
+    /** The replica has new machines, which have not been called. */
+    public void machinesCreated(boolean hasKeptFiles) {
       if (rebuild != null) {
         rebuild.machinesCreated(hasKeptFiles);
         if (isAt(Step.AWAITING_MACHINES)) {
@@ -732,13 +786,13 @@ public final class Life {
       }
     }
 
-    private void creationFailed(String reason) {
+    public void creationFailed(String reason) {
       if (rebuild != null) {
         retry("new machines cannot be created: " + reason);
       }
     }
 
-    private void stepDone(long ticket) {
+    public void stepDone(long ticket) {
       if (rebuild == null || !rebuild.awaits(ticket)) {
         return;
       }
@@ -748,14 +802,13 @@ public final class Life {
         failure = null;
         setDispute(dispute.isOverruled() ? dispute.replaced() : dispute);
       }
-      if (rebuild.step() == Step.LOADING) {
+      if (isAt(Step.LOADING)) {
         loads++;
-      }
-      if (rebuild.step() == Step.LOADING && wait == null) {
-        failure = null;
-        hasTold = false; // The machines may have brought new listeners.
-      }
-      if (rebuild.step() == Step.COMPLETE) {
+        if (wait == null) {
+          failure = null;
+          hasTold = false; // The machines may have brought new listeners.
+        }
+      } else if (isAt(Step.COMPLETE)) {
         complete();
       }
       stepBegan();
@@ -769,23 +822,24 @@ public final class Life {
       failure = null;
       setback = null;
       hasTold = false;
-      backoff.reset();
+      pauseNanos = 0;
     }
 
-    private void stepFailed(LifeEvent.StepFailed event) {
-      if (event.ticket() == Output.NO_TICKET) {
-        end("its skipped commands cannot be stored: " + event.reason());
-      } else if (rebuild != null && rebuild.awaits(event.ticket())) {
-        retry(event.reason());
+    public void stepFailed(long ticket, String reason) {
+      if (ticket == Output.NO_TICKET) {
+        end("its skipped commands cannot be stored: " + reason);
+      } else if (awaits(ticket)) {
+        retry(reason);
       }
     }
 
-    private void stateUnusable(LifeEvent.StateUnusable event) {
-      if (rebuild == null || !rebuild.awaits(event.ticket())) {
+    /** The machines cannot start, because the replica has no usable checkpoint. */
+    public void stateUnusable(long ticket, StateFault fault) {
+      if (!awaits(ticket)) {
         return;
       }
-      if (repair(event.fault()).hasAdopted() && event.fault().isDefect()) {
-        retry(event.fault().detail());
+      if (repair(fault).hasAdopted() && fault.isDefect()) {
+        retry(fault.detail());
       } else {
         proceed();
       }
@@ -794,7 +848,7 @@ public final class Life {
     /** A replica that gave up would take a vote from its group. Rule H7. */
     private void retry(String reason) {
       setback = reason;
-      Objects.requireNonNull(rebuild).pause(backoff.next());
+      Objects.requireNonNull(rebuild).pause(nextPause());
       out.add(
           new LifeEffect.Warn("its machines cannot start, and it tries again later: " + reason));
       proceed();
@@ -802,22 +856,22 @@ public final class Life {
 
     /* Surveys. */
 
-    private void tick(long ticket) {
+    public void tick(long ticket) {
       pin = ticket == pin ? Output.NO_TICKET : pin;
       polls.tick(ticket);
-      if (waiters != null) {
-        waiters.tick(ticket);
+      if (waiterPolls != null) {
+        waiterPolls.tick(ticket);
       }
       if (isAt(Step.PAUSING)) {
         stepDone(ticket);
       }
     }
 
-    private void surveyed(LifeEvent.Surveyed event) {
-      if (waiters != null && waiters.awaits(event.ticket())) {
-        setWaiters(waiters.surveyed(dispute.waiters(), event.survey(), now));
-      } else if (polls.awaits(event.ticket())) {
-        followOwnState(event.survey());
+    public void surveyed(long ticket, Survey survey) {
+      if (waiterPolls != null && waiterPolls.awaits(ticket)) {
+        followWaiters(waiterPolls, survey);
+      } else if (polls.awaits(ticket)) {
+        followOwnState(survey);
       }
     }
 
@@ -827,7 +881,7 @@ public final class Life {
       }
       if (wait != null) {
         boolean hasExpected = wait.expectsSkip();
-        wait.surveyed(survey, setup.node(), now);
+        wait.surveyed(survey, now);
         if (hasExpected && !wait.expectsSkip()) {
           ceaseToExpectSkip(wait.failure());
         }
@@ -871,7 +925,7 @@ public final class Life {
     }
 
     /** Deletes the own state only if all other full members keep theirs. Rule H5. */
-    private boolean deletesFirst(LifeEvent.RoomLacked offer, Survey survey) {
+    private boolean deletesFirst(Offer offer, Survey survey) {
       claim = null;
       List<Integer> others =
           offer.fullMembers().stream().filter(node -> node != setup.node()).toList();
@@ -879,15 +933,10 @@ public final class Life {
       if (others.isEmpty() || !survey.allKeep(own, now.heldUpTo(), others)) {
         return false;
       }
-      repair(
-              StateFault.ofCheckpoints(
-                  RepairCause.NO_ROOM,
-                  "the disk has no room for a checkpoint of "
-                      + offer.bytes()
-                      + " bytes beside the present state, which the nodes "
-                      + setup.labels().ofNodes(others)
-                      + " hold too"))
-          .deleteFirst();
+      String detail =
+          "the disk has no room for a checkpoint of %s bytes beside the present state, which the nodes %s hold too"
+              .formatted(offer.bytes(), setup.labels().ofNodes(others));
+      repair(StateFault.ofCheckpoints(RepairCause.NO_ROOM, detail)).deleteFirst();
       proceed();
       return true;
     }

@@ -6,7 +6,8 @@ import io.github.skywalker.machine.Skips;
 
 /**
  * An output of a {@link Life}. The effects of a step must be begun in their order. One that has a
- * ticket and takes time is answered by {@link LifeEvent.StepDone} or {@link LifeEvent.StepFailed}.
+ * ticket and takes time is answered by {@code stepDone} or {@code stepFailed} of {@link
+ * Life.Transition}.
  */
 public sealed interface LifeEffect {
 
@@ -38,10 +39,10 @@ public sealed interface LifeEffect {
   /** The core must halt. */
   record End(String reason) implements LifeEffect {}
 
-  /** A {@link LifeEvent.Tick} is due at a time. */
+  /** A {@link Life.Transition#tick} is due at a time. */
   record SetTimer(long ticket, long nanos) implements LifeEffect {}
 
-  /** Begins a survey, which ends with {@link LifeEvent.Surveyed}. */
+  /** Begins a survey, which ends with {@link Life.Transition#surveyed}. */
   record AskReplicas(long ticket) implements LifeEffect {}
 
   /** Asks a node for a checkpoint of an instance, or of a later one. */
@@ -92,8 +93,8 @@ public sealed interface LifeEffect {
   record KeepLog() implements LifeEffect {}
 
   /**
-   * Passes the newest usable checkpoint and the log after it to the machines. {@link
-   * LifeEvent.StepDone} follows at once, and again when they have loaded it.
+   * Passes the newest usable checkpoint and the log after it to the machines. It is answered at
+   * once, and again when they have loaded it.
    *
    * @param keepsFiles whether machines continue from the state that they have stored
    * @param upTo the instance that they must also execute before the second answer; 0 for none

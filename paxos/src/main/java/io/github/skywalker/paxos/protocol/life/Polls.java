@@ -48,18 +48,13 @@ final class Polls {
     }
   }
 
-  /** Returns the other full members whose machines run. */
-  static List<Integer> runningMembers(Survey survey, Situation now) {
-    return survey.nodes(answer -> answer.machines() == Survey.Machines.RUNNING).stream()
-        .filter(now.fullMembers()::contains)
-        .toList();
-  }
-
   /** A master that executes nothing would hold up proposals and wake-ups. Rule H1. */
   void handOver(Survey survey, Situation now) {
-    List<Integer> running = runningMembers(survey, now);
-    if (now.leads() && !running.isEmpty()) {
-      out.add(new LifeEffect.HandOver(running.get(0)));
+    if (now.leads()) {
+      survey.nodes(Survey.Answer::serves).stream()
+          .filter(now.fullMembers()::contains)
+          .findFirst()
+          .ifPresent(node -> out.add(new LifeEffect.HandOver(node)));
     }
   }
 

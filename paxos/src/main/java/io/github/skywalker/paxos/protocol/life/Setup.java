@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
  * The properties of a replica that never change.
  *
  * @param boot the boot count of the node
- * @param isWitness whether the replica has no machines
  * @param hasDisk whether the node has a data directory, which each rebuild needs
  * @param hasCheckpoints whether all machines support checkpoints, so that a state can be fetched
  * @param canDiscard whether the present machines can delete the state that they have stored
@@ -18,7 +17,6 @@ public record Setup(
     int node,
     int boot,
     Origin origin,
-    boolean isWitness,
     boolean hasDisk,
     boolean hasCheckpoints,
     boolean canDiscard,
@@ -39,20 +37,11 @@ public record Setup(
   @Nullable String whyNoFetch(Situation now) {
     if (!hasCheckpoints) {
       return "The machines have no checkpoints, so no member can repair it. Replace this node";
-    } else if (canFetch(now)) {
-      return null;
+    } else if (now.fullMembers().stream().allMatch(member -> member == node)) {
+      return "No other member can repair it. Restore a backup";
     }
-    return hasOtherMember(now)
-        ? "A node without a data directory cannot fetch a state. Replace this node"
-        : "No other member can repair it. Restore a backup";
-  }
-
-  /** Returns whether this node can fetch the state of another member. */
-  boolean canFetch(Situation now) {
-    return hasDisk && hasOtherMember(now);
-  }
-
-  private boolean hasOtherMember(Situation now) {
-    return now.fullMembers().stream().anyMatch(member -> member != node);
+    return hasDisk
+        ? null
+        : "A node without a data directory cannot fetch a state. Replace this node";
   }
 }

@@ -1,11 +1,13 @@
 package io.github.skywalker.paxos.protocol.life;
 
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The answers of the other running replicas to the question how far their machines have come.
@@ -34,7 +36,6 @@ public record Survey(SortedMap<Integer, Answer> answers) {
    * @param deletedUpTo the last instance that its log no longer holds
    * @param failedAt the instance at which a machine has failed; 0 if none has
    * @param mayDelete whether the replica is about to delete its state. Rule H5.
-   * @param isInDispute whether the replica knows of different digests. Rule H8.
    * @param generation see {@link Life#generation}
    */
   public record Answer(
@@ -44,8 +45,16 @@ public record Survey(SortedMap<Integer, Answer> answers) {
       long deletedUpTo,
       long failedAt,
       boolean mayDelete,
-      boolean isInDispute,
+      DisputeState dispute,
       long generation) {
+
+    boolean isInDispute() {
+      return dispute.isOpen();
+    }
+
+    boolean serves() {
+      return machines == Machines.RUNNING;
+    }
 
     boolean isOutdated() {
       return machines == Machines.OUTDATED || machines == Machines.OVERRULED;
@@ -99,6 +108,11 @@ public record Survey(SortedMap<Integer, Answer> answers) {
     return fullMembers.stream().filter(node -> node == self || failed.contains(node)).count();
   }
 
+  /** Counts the members that have answered, with this node. */
+  long heard(int self, Collection<Integer> members) {
+    return members.stream().filter(node -> node == self || answers.containsKey(node)).count();
+  }
+
   /**
    * Returns whether a replica may delete its state, because all others keep that of an instance.
    */
@@ -114,5 +128,45 @@ public record Survey(SortedMap<Integer, Answer> answers) {
     return answer == null
         ? new Copy(node, false, StateCondition.UNKNOWN)
         : Copy.of(node, true, answer);
+  }
+
+  /**
+   * Returns the last instance at which a node has waited; 0 if no wait is stored. A replica forgets
+   * its own wait at a restart, so only the others can protect its state. Rule K7.
+   */
+  private long storedWaitOf(int node, Waiters own) {
+    return Stream.concat(
+            Stream.of(own), answers.values().stream().map(its -> its.dispute.waiters()))
+        .flatMap(waiters -> waiters.all().stream())
+        .filter(each -> each.node() == node)
+        .mapToLong(Waiters.Waiter::instance)
+        .max()
+        .orElse(0);
+  }
+
+  /** Returns how a step must count a replica, which may not show its wait now. */
+  public Copy counted(Copy told, boolean isLeaving, Waiters own) {
+    long instance = storedWaitOf(told.node(), own);
+    if (instance > 0 && isLeaving && told.condition() == StateCondition.UNKNOWN) {
+      return new Copy(told.node(), told.votes(), StateCondition.WAITING_IN_DISPUTE);
+    }
+    return told.isIntact() && told.upTo() < instance
+        ? new Copy(told.node(), told.votes(), StateCondition.WAITING, told.upTo(), instance)
+        : told;
+  }
+
+  /**
+   * Returns whether another replica may keep the log that a node needs, because it has waited.
+   *
+   * @param from the first instance that the node has asked for
+   * @param members the full members. Unless most have answered, the others may keep the log.
+   */
+  public boolean mayKeepLogFor(int node, long from, int self, List<Integer> members, Waiters own) {
+    Answer its = answers.get(node);
+    long held = Math.max(from - 1, its == null ? 0 : its.chosenUpTo);
+    long heard = heard(self, members) + (its == null && members.contains(node) ? 1 : 0);
+    return storedWaitOf(node, own) > 0
+        && (!Majority.isReached(heard, members.size())
+            || !nodes(each -> each.deletedUpTo <= held && each.chosenUpTo > held).isEmpty());
   }
 }

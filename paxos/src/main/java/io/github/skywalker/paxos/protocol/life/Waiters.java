@@ -27,6 +27,10 @@ public record Waiters(List<Waiter> all, List<Waiter> passed) {
    * @param isSilent whether it has not answered the last survey
    */
   public record Waiter(int node, long generation, long instance, boolean isSilent) {
+    Waiter withSilence(boolean next) {
+      return new Waiter(node, generation, instance, next);
+    }
+
     private boolean isEndedBy(Waiter end) {
       return node == end.node
           && generation != 0
@@ -42,6 +46,10 @@ public record Waiters(List<Waiter> all, List<Waiter> passed) {
 
   public List<Integer> nodes() {
     return all.stream().map(Waiter::node).toList();
+  }
+
+  public List<Integer> nodes(boolean areSilent) {
+    return without(each -> each.isSilent != areSilent).nodes();
   }
 
   /** Returns whether a replica has fallen silent, so that it learns no further values. */
@@ -99,10 +107,10 @@ public record Waiters(List<Waiter> all, List<Waiter> passed) {
     for (Waiter each : all) {
       Survey.Answer answer = survey.answers().get(each.node);
       if (answer == null || answer.machines() == Survey.Machines.ENDED) {
-        next = next.with(new Waiter(each.node, each.generation, each.instance, true));
+        next = next.with(each.withSilence(true));
       } else if (answer.failedAt() > 0
           || (!answer.isOutdated() && !answer.hasExecuted(Math.max(each.instance, checkpoint)))) {
-        next = next.with(new Waiter(each.node, each.generation, each.instance, false));
+        next = next.with(each.withSilence(false));
       } else {
         long reached = Math.max(each.instance, answer.appliedUpTo());
         next = next.ended(new Waiter(each.node, answer.generation(), reached, false));
@@ -113,7 +121,7 @@ public record Waiters(List<Waiter> all, List<Waiter> passed) {
 
   /** Describes the silent replicas, in the same words for all groups; null if there are none. */
   @Nullable String describe(Labels labels) {
-    List<Integer> silent = without(each -> !each.isSilent).nodes();
+    List<Integer> silent = nodes(true);
     return silent.isEmpty()
         ? null
         : "the replicas on the nodes "

@@ -1,14 +1,10 @@
 /**
- * The life of one replica, as a pure state machine. {@link
- * io.github.skywalker.paxos.protocol.life.Life} takes a {@link
- * io.github.skywalker.paxos.protocol.life.LifeEvent}, and returns the {@link
- * io.github.skywalker.paxos.protocol.life.LifeEffect}s that its group must carry out. Health,
- * reports, heartbeats and the replacement of replicas read its {@link
- * io.github.skywalker.paxos.protocol.life.LifeView}.
+ * The life of one replica, as a pure state machine. {@code Life} takes an event, and returns the
+ * {@code LifeEffect}s that its group must carry out. Health, reports, heartbeats and the
+ * replacement of replicas read its {@code LifeView}.
  *
- * <p>Each local fault of the state has the same remedy, a {@link
- * io.github.skywalker.paxos.protocol.life.Rebuild}: the replica keeps its votes, gets an intact
- * state, and continues. Section H of {@code PROTOCOL.md} has the rules.
+ * <p>Each local fault of the state has the same remedy, a {@code Rebuild}: the replica keeps its
+ * votes, gets an intact state, and continues. Section H of {@code PROTOCOL.md} has the rules.
  *
  * <p>Internal: programs use {@code api} and {@code PaxosNode}.
  */

@@ -24,6 +24,7 @@ import io.github.skywalker.machine.StoredResults;
 import io.github.skywalker.machine.UnappliedBudget;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.core.ElectionLimit;
 import io.github.skywalker.paxos.protocol.core.Event;
@@ -133,9 +134,10 @@ final class CheckpointSchedulerTest {
             () -> {});
     Life life =
         new Life(
-            new Setup(0, 1, 1, Setup.Origin.PROGRAM, false, true, true, true, 1, Labels.NONE),
+            new Setup(0, 1, 1, Setup.Origin.PROGRAM, true, true, true, 1, Labels.NONE),
             Skips.NONE,
             dispute);
+    LifeLoop lifeLoop = new LifeLoop(life, context.loop(), null); // It is never stepped.
     scheduler =
         new CheckpointScheduler(
             context,
@@ -145,12 +147,12 @@ final class CheckpointSchedulerTest {
             new NewMachines(1, options),
             cleaner,
             new CheckpointPins(() -> 0),
-            new CheckpointChecks(context, kept, applier, event -> {}),
+            new CheckpointChecks(context, kept, applier, lifeLoop),
             hint,
             () -> {
               throw new AssertionError("No trial is long");
             },
-            life::view,
+            lifeLoop,
             1);
   }
 

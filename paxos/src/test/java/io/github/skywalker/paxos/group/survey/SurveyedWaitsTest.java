@@ -29,7 +29,8 @@ final class SurveyedWaitsTest {
   }
 
   private static boolean withholds(DisputeState own, Map<Integer, MachinesTold> answers) {
-    return new SurveyedWaits(own, answers).mayKeepLogFor(WAITER, FROM, 1, List.of(1, 2, 3, 4, 5));
+    return ReplicaSurvey.read(answers)
+        .mayKeepLogFor(WAITER, FROM, 1, List.of(1, 2, 3, 4, 5), own.waiters());
   }
 
   @Test

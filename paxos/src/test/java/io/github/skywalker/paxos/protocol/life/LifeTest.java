@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -34,17 +35,13 @@ final class LifeTest {
   private static final int FOREIGN = 22;
 
   private static final Answer HEALTHY =
-      new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, 0, false, false, 1);
-  private static final Answer BEHIND = new Answer(Machines.RUNNING, 3, 3, 0, 0, false, false, 1);
+      new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, 0, false, DisputeState.NONE, 1);
+  private static final Answer BEHIND =
+      new Answer(Machines.RUNNING, 3, 3, 0, 0, false, DisputeState.NONE, 1);
   private static final Answer FAILED =
-      new Answer(Machines.FAILED, CHOSEN - 1, CHOSEN, 0, CHOSEN, false, false, 1);
-  private static final LifeEvent THROWS =
-      new LifeEvent.MachineFailed(
-          new MachineFailure(7, CHOSEN, 1001, "bug", null, List.of()), false);
-  private static final LifeEvent DAMAGE =
-      new LifeEvent.FaultFound(StateFault.ofFile("table", "rotten"));
-  private static final LifeEvent NO_ROOM = new LifeEvent.RoomLacked(100, List.of(1, 2, 3));
-  private static final LifeEvent RECEIVED = new LifeEvent.StateReceived(CHOSEN, 0);
+      new Answer(Machines.FAILED, CHOSEN - 1, CHOSEN, 0, CHOSEN, false, DisputeState.NONE, 1);
+
+  private interface LifeEvent extends Consumer<Life.Transition> {}
 
   private Life life;
   private List<Integer> members = List.of(1, 2, 3);
@@ -61,14 +58,14 @@ final class LifeTest {
   private void open(Origin origin) {
     life =
         new Life(
-            new Setup(7, 1, 1, origin, false, hasDisk, true, true, 100, Labels.NONE),
+            new Setup(7, 1, 1, origin, hasDisk, true, true, 100, Labels.NONE),
             Skips.NONE,
             DisputeState.NONE);
   }
 
   private void start(Origin origin) {
     open(origin);
-    expect(new LifeEvent.Started(), State.SERVING, "");
+    expect(on -> on.started(), State.SERVING, "");
   }
 
   /** Steps the life, and compares its state and the names of its effects. */
@@ -97,12 +94,25 @@ final class LifeTest {
   }
 
   private LifeEvent done() {
-    return new LifeEvent.StepDone(stepTicket);
+    long ticket = stepTicket;
+    return on -> on.stepDone(ticket);
+  }
+
+  private static void damage(Life.Transition on) {
+    on.faultFound(StateFault.ofFile("table", "rotten"));
+  }
+
+  private static void noRoom(Life.Transition on) {
+    on.roomLacked(100, List.of(1, 2, 3));
+  }
+
+  private static void received(Life.Transition on) {
+    on.stateReceived(CHOSEN, 0);
   }
 
   private LifeEvent answers(Answer second, Answer third) {
-    return new LifeEvent.Surveyed(
-        surveyTicket, new Survey(new TreeMap<>(Map.of(2, second, 3, third))));
+    long ticket = surveyTicket;
+    return on -> on.surveyed(ticket, new Survey(new TreeMap<>(Map.of(2, second, 3, third))));
   }
 
   private void rebuilds(LifeEvent event, String names) {
@@ -111,14 +121,14 @@ final class LifeTest {
 
   /** From the arrival of the state to the end, for machines that can load it. */
   private void loadsReceivedState() {
-    rebuilds(RECEIVED, "Adopt");
+    rebuilds(LifeTest::received, "Adopt");
     rebuilds(done(), "StartMachines");
     rebuilds(done(), "");
     expect(done(), State.SERVING, "Repaired");
   }
 
   private void repairsDamage() {
-    rebuilds(DAMAGE, "StopMachines Report Store");
+    rebuilds(LifeTest::damage, "StopMachines Report Store");
     rebuilds(done(), "AskReplicas");
     loadsReceivedState();
   }
@@ -127,19 +137,19 @@ final class LifeTest {
   void theCorePausesAndEndsAReplica() {
     open(Origin.PROGRAM);
     assertEquals(State.OPENING, life.view().state());
-    expect(new LifeEvent.Started(), State.SERVING, "");
-    expect(new LifeEvent.VotingChanged(Participation.LEARNS, "full"), State.PAUSED, "");
+    expect(on -> on.started(), State.SERVING, "");
+    expect(on -> on.votingChanged(Participation.LEARNS, "full"), State.PAUSED, "");
     assertEquals("full", life.view().reason());
-    expect(new LifeEvent.VotingChanged(Participation.VOTES, null), State.SERVING, "");
-    expect(new LifeEvent.VotingChanged(Participation.ENDED, "closed"), State.ENDED, "");
-    expect(DAMAGE, State.ENDED, "");
+    expect(on -> on.votingChanged(Participation.VOTES, null), State.SERVING, "");
+    expect(on -> on.votingChanged(Participation.ENDED, "closed"), State.ENDED, "");
+    expect(LifeTest::damage, State.ENDED, "");
     assertTrue(life.view().needsRestart());
   }
 
   @Test
   void aCommandThatFailsEverywhereIsReportedWhenNoReplicaCanStillExecuteIt() {
     start(Origin.TYPE);
-    expect(THROWS, State.WAITING, "KeepLog SetTimer AskReplicas");
+    expect(thrown(CHOSEN, null), State.WAITING, "KeepLog SetTimer AskReplicas");
     expect(answers(FAILED, BEHIND), State.WAITING, "SetTimer");
     assertFalse(life.view().failsOnMajority());
     expect(answers(FAILED, FAILED), State.WAITING, "TellListeners SetTimer");
@@ -150,7 +160,7 @@ final class LifeTest {
   @Test
   void aReplicaThatNeverReachesTheCommandDelaysTheReportForThreeSeconds() {
     start(Origin.TYPE);
-    expect(THROWS, State.WAITING, "KeepLog SetTimer AskReplicas");
+    expect(thrown(CHOSEN, null), State.WAITING, "KeepLog SetTimer AskReplicas");
     nanos += Duration.ofSeconds(3).toNanos();
     expect(answers(FAILED, BEHIND), State.WAITING, "TellListeners SetTimer");
   }
@@ -159,13 +169,13 @@ final class LifeTest {
   void aManagedMasterThatHasThrownHandsOverAndTriesItsOwnStateWithGrowingPauses() {
     start(Origin.TYPE);
     leads = true;
-    expect(THROWS, State.WAITING, "KeepLog SetTimer AskReplicas");
+    expect(thrown(CHOSEN, null), State.WAITING, "KeepLog SetTimer AskReplicas");
     expect(answers(HEALTHY, HEALTHY), State.WAITING, "HandOver TellListeners SetTimer");
     assertFalse(life.view().acceptsState(false, false));
-    expect(NO_ROOM, State.WAITING, "");
+    expect(LifeTest::noRoom, State.WAITING, "");
     for (long seconds : List.of(2L, 4L, 8L, 16L, 32L, 60L, 60L)) {
       beginsAttempt();
-      LifeEffect timer = expect(THROWS, State.WAITING, "SetTimer AskReplicas").get(0);
+      LifeEffect timer = expect(thrown(CHOSEN, null), State.WAITING, "SetTimer AskReplicas").get(0);
       assertEquals(Duration.ofSeconds(seconds).toNanos(), ((LifeEffect.SetTimer) timer).nanos());
     }
     beginsAttempt();
@@ -173,28 +183,29 @@ final class LifeTest {
   }
 
   private void beginsAttempt() {
-    expect(new LifeEvent.Tick(stepTicket), State.WAITING, "AskReplicas");
+    expect(on -> on.tick(stepTicket), State.WAITING, "AskReplicas");
     assertTrue(life.view().needsMachines() && life.view().keepsFiles());
-    expect(new LifeEvent.MachinesCreated(true), State.WAITING, "StartMachines AskReplicas");
+    expect(on -> on.machinesCreated(true), State.WAITING, "StartMachines AskReplicas");
     expect(done(), State.WAITING, "AskReplicas");
   }
 
   @Test
   void theSurveyForASkipEndsTheRunningAttempt() {
     start(Origin.TYPE);
-    expect(THROWS, State.WAITING, "KeepLog SetTimer AskReplicas");
+    expect(thrown(CHOSEN, null), State.WAITING, "KeepLog SetTimer AskReplicas");
     beginsAttempt();
     LifeEvent passed = done();
     expect(
-        new LifeEvent.SkipPlanned(CHOSEN + 1),
+        on -> on.skipPlanned(CHOSEN + 1),
         State.WAITING,
         "StoreDispute StopMachines SetTimer AskReplicas");
     expect(passed, State.WAITING, "");
   }
 
   private static LifeEvent thrown(long instance, Throwable cause) {
-    return new LifeEvent.MachineFailed(
-        new MachineFailure(7, instance, 1001, "bug", cause, List.of()), cause != null);
+    return on ->
+        on.machineFailed(
+            new MachineFailure(7, instance, 1001, "bug", cause, List.of()), cause != null);
   }
 
   @Test
@@ -221,21 +232,22 @@ final class LifeTest {
         List.of(new LifeEffect.AskForState(3, CHOSEN), new LifeEffect.HandOver(3)),
         expect(answers(FAILED, HEALTHY), State.REBUILDING, "AskForState HandOver SetTimer")
             .subList(0, 2));
-    rebuilds(new LifeEvent.StateReceived(CHOSEN - 1, 0), "");
+    rebuilds(on -> on.stateReceived(CHOSEN - 1, 0), "");
     assertFalse(life.view().needsMachines());
 
-    rebuilds(RECEIVED, "Adopt");
+    rebuilds(LifeTest::received, "Adopt");
     rebuilds(done(), "AskReplicas");
     assertTrue(life.view().needsMachines());
     assertFalse(life.view().needsRestart());
-    rebuilds(new LifeEvent.MachinesCreated(false), "StartMachines");
+    rebuilds(on -> on.machinesCreated(false), "StartMachines");
     rebuilds(done(), "");
     expect(done(), State.SERVING, "Repaired");
   }
 
   @Test
   void aStaticReplicaAsksForARestartUnlessItHasFailedInTheReplay() {
-    Answer ahead = new Answer(Machines.RUNNING, CHOSEN + 1, CHOSEN, 0, 0, false, false, 1);
+    Answer ahead =
+        new Answer(Machines.RUNNING, CHOSEN + 1, CHOSEN, 0, 0, false, DisputeState.NONE, 1);
     for (long instance : List.of(CHOSEN + 1, CHOSEN)) {
       start(Origin.PROGRAM);
       expect(thrown(instance, null), State.WAITING, "KeepLog AskReplicas");
@@ -254,38 +266,39 @@ final class LifeTest {
     rebuilds(answers(HEALTHY, HEALTHY), "StopMachines Report Store");
     rebuilds(done(), "AskReplicas");
     assertFalse(life.view().needsRestart());
-    rebuilds(RECEIVED, "Adopt");
+    rebuilds(LifeTest::received, "Adopt");
     rebuilds(done(), "AskReplicas TellListeners");
     assertTrue(life.view().needsRestart());
 
-    rebuilds(new LifeEvent.SpaceNeeded(), "");
+    rebuilds(on -> on.spaceNeeded(), "");
     rebuilds(answers(HEALTHY, HEALTHY), "AskForState SetTimer");
-    rebuilds(RECEIVED, "Adopt");
+    rebuilds(LifeTest::received, "Adopt");
     rebuilds(done(), "AskReplicas");
   }
 
   @Test
   void aFailureEndsTheCatalogAndAnyReplicaWithoutADataDirectory() {
     start(Origin.LIBRARY);
-    expect(THROWS, State.WAITING, "KeepLog AskReplicas");
+    expect(thrown(CHOSEN, null), State.WAITING, "KeepLog AskReplicas");
     expect(answers(HEALTHY, HEALTHY), State.ENDED, "End");
 
     hasDisk = false;
     start(Origin.TYPE);
-    expect(THROWS, State.ENDED, "End");
+    expect(thrown(CHOSEN, null), State.ENDED, "End");
   }
 
   /** Returns a comparison in which the nodes 1 to 3 have the letters of a text as digests. */
   private static LifeEvent compared(long instance, String digests) {
-    return new LifeEvent.Compared(
-        new Evidence(
-            instance,
-            1001,
-            List.of(1, 2, 3),
-            IntStream.range(0, digests.length())
-                .mapToObj(
-                    i -> new Evidence.Digest(i + 1, digests.substring(i, i + 1), "1.0", false, 0))
-                .toList()));
+    return on ->
+        on.compared(
+            new Evidence(
+                instance,
+                1001,
+                List.of(1, 2, 3),
+                IntStream.range(0, digests.length())
+                    .mapToObj(i ->
+                        new Evidence.Digest(i + 1, digests.substring(i, i + 1), "1.0", false, 0))
+                    .toList()));
   }
 
   /** Opens a replica without checkpoints that must still show its digest of instance 8. */
@@ -295,7 +308,7 @@ final class LifeTest {
         new Decision(CHOSEN, 0, 2, 0, 0, new Evidence(8, 1001, members, List.of(right)), 0);
     life =
         new Life(
-            new Setup(7, 1, 1, Origin.TYPE, false, true, false, true, 100, Labels.NONE),
+            new Setup(7, 1, 1, Origin.TYPE, true, false, true, 100, Labels.NONE),
             Skips.NONE,
             new DisputeState(decision, null, 0, DisputeState.Standing.UNPROVEN, Waiters.NONE, 0));
     return decision;
@@ -304,19 +317,19 @@ final class LifeTest {
   @Test
   void aReplicaWithoutCheckpointsServesAfterARestartWhenItHasShownTheNamedDigest() {
     Decision decision = openUnproven();
-    rebuilds(new LifeEvent.Started(), "AskReplicas");
-    rebuilds(new LifeEvent.ProofEnded(decision, life.generation() - 1), "");
+    rebuilds(on -> on.started(), "AskReplicas");
+    rebuilds(on -> on.proofEnded(decision, life.generation() - 1), "");
 
     Evidence.Digest own = new Evidence.Digest(1, "a", "1.0", false, life.generation());
-    expect(new LifeEvent.Replayed(decision, own), State.SERVING, "StoreDispute");
-    expect(new LifeEvent.ProofEnded(decision, life.generation()), State.SERVING, "");
+    expect(on -> on.replayed(decision, own), State.SERVING, "StoreDispute");
+    expect(on -> on.proofEnded(decision, life.generation()), State.SERVING, "");
   }
 
   @Test
   void machinesWhoseFilesHavePassedTheNamedDigestExecuteTheLogAgain() {
     stored = 9;
     var _ = openUnproven();
-    rebuilds(new LifeEvent.Started(), "StoreDispute StopMachines Report Store");
+    rebuilds(on -> on.started(), "StoreDispute StopMachines Report Store");
   }
 
   private static Decision decision(long instance, int node, long checkpoint) {
@@ -324,12 +337,13 @@ final class LifeTest {
   }
 
   private static LifeEvent named(long instance, int node, long checkpoint) {
-    return new LifeEvent.Decided(decision(instance, node, checkpoint));
+    return on -> on.decided(decision(instance, node, checkpoint));
   }
 
   private static LifeEvent told(Decision decision, Evidence evidence) {
-    return new LifeEvent.DisputeLearned(
-        new DisputeState(decision, evidence, 0, DisputeState.Standing.IN_USE, Waiters.NONE, 0));
+    return on ->
+        on.disputeLearned(
+            new DisputeState(decision, evidence, 0, DisputeState.Standing.IN_USE, Waiters.NONE, 0));
   }
 
   @Test
@@ -337,7 +351,7 @@ final class LifeTest {
     start(Origin.TYPE);
     expect(compared(5, "ab"), State.DISPUTED, "StoreDispute Warn AskReplicas");
     assertFalse(life.view().offersState() || life.view().acceptsState(false, false));
-    expect(NO_ROOM, State.DISPUTED, "");
+    expect(LifeTest::noRoom, State.DISPUTED, "");
     expect(compared(5, "aba"), State.SERVING, "StoreDispute Warn AskReplicas");
     expect(compared(6, "ab"), State.SERVING, ""); // Only the known minority differs.
     expect(compared(7, "abc"), State.DISPUTED, "StoreDispute Warn AskReplicas");
@@ -368,10 +382,10 @@ final class LifeTest {
         new LifeEffect.AskForState(3, 4),
         expect(answers(FAILED, FAILED), State.REBUILDING, "AskForState SetTimer").get(0));
     assertFalse(life.view().admits(4, OWN) || life.view().admits(CHOSEN - 1, FOREIGN));
-    rebuilds(new LifeEvent.StateComplete(3), "");
+    rebuilds(on -> on.stateComplete(3), "");
     assertFalse(life.view().isRevocable());
     List<LifeEffect> adoption =
-        expect(new LifeEvent.StateReceived(4, FOREIGN), State.REBUILDING, "Adopt");
+        expect(on -> on.stateReceived(4, FOREIGN), State.REBUILDING, "Adopt");
     assertEquals(new LifeEffect.Adopt(stepTicket, 4, CHOSEN), adoption.get(0));
     rebuilds(done(), "StartMachines StoreDispute");
     rebuilds(done(), "");
@@ -390,28 +404,28 @@ final class LifeTest {
     fetchesFromThird(4);
     rebuilds(told(decision(CHOSEN, 3, 4), Evidence.UNKNOWN), "StoreDispute Warn AskReplicas");
     assertFalse(life.view().acceptsState(false, false));
-    rebuilds(new LifeEvent.StateComplete(3), "");
+    rebuilds(on -> on.stateComplete(3), "");
     assertTrue(life.view().isRevocable());
   }
 
   @Test
   void aStateThatWasAdmittedBeforeTheLastDecisionIsNotAdopted() {
     fetchesFromThird(4);
-    rebuilds(new LifeEvent.StateComplete(3), "");
+    rebuilds(on -> on.stateComplete(3), "");
     rebuilds(named(CHOSEN + 1, 2, 7), "StoreDispute AwaitCheckpoint");
     rebuilds(done(), "Store");
     rebuilds(done(), "AskReplicas");
-    rebuilds(new LifeEvent.StateReceived(CHOSEN, FOREIGN), "");
+    rebuilds(on -> on.stateReceived(CHOSEN, FOREIGN), "");
 
-    rebuilds(new LifeEvent.StateComplete(2), "");
-    rebuilds(new LifeEvent.StateReceived(7, FOREIGN), "Adopt");
+    rebuilds(on -> on.stateComplete(2), "");
+    rebuilds(on -> on.stateReceived(7, FOREIGN), "Adopt");
   }
 
   @Test
   void aDecisionDuringTheAdoptionBeginsTheFetchAgain() {
     fetchesFromThird(4);
-    rebuilds(new LifeEvent.StateComplete(3), "");
-    rebuilds(RECEIVED, "Adopt");
+    rebuilds(on -> on.stateComplete(3), "");
+    rebuilds(LifeTest::received, "Adopt");
     LifeEvent adopted = done();
     rebuilds(named(CHOSEN + 1, 2, 7), "StoreDispute AwaitCheckpoint");
     rebuilds(adopted, "");
@@ -423,7 +437,7 @@ final class LifeTest {
   @Test
   void anOverruledReplicaThatIsNamedAcceptsNoStateAndThenLoadsItsOwnCheckpoint() {
     fetchesFromThird(4);
-    rebuilds(new LifeEvent.Named(), "SetTimer");
+    rebuilds(on -> on.named(), "SetTimer");
     assertFalse(life.view().acceptsState(false, false));
     rebuilds(named(CHOSEN + 1, 1, 5), "StoreDispute AwaitCheckpoint");
     rebuilds(done(), "Store");
@@ -434,9 +448,9 @@ final class LifeTest {
   @Test
   void aCheckpointStaysPinnedOnlyForATime() {
     start(Origin.TYPE);
-    LifeEffect timer = expect(new LifeEvent.Named(), State.SERVING, "SetTimer").get(0);
+    LifeEffect timer = expect(on -> on.named(), State.SERVING, "SetTimer").get(0);
     assertTrue(life.view().isPinned());
-    expect(new LifeEvent.Tick(((LifeEffect.SetTimer) timer).ticket()), State.SERVING, "");
+    expect(on -> on.tick(((LifeEffect.SetTimer) timer).ticket()), State.SERVING, "");
     assertFalse(life.view().isPinned());
   }
 
@@ -468,15 +482,15 @@ final class LifeTest {
   void theOnlyMemberContinuesWithAWarning() {
     members = List.of(1);
     start(Origin.TYPE);
-    expect(DAMAGE, State.SERVING, "Warn");
+    expect(LifeTest::damage, State.SERVING, "Warn");
     assertTrue(life.view().warning().contains("Restore a backup"));
   }
 
   @Test
   void aFaultOfTheOpeningStopsTheMachinesAndIsRepairedAfterTheStart() {
     open(Origin.PROGRAM);
-    rebuilds(new LifeEvent.FaultFound(StateFault.ofMark("NO_ROOM")), "StopMachines Report");
-    rebuilds(new LifeEvent.Started(), "Store");
+    rebuilds(on -> on.faultFound(StateFault.ofMark("NO_ROOM")), "StopMachines Report");
+    rebuilds(on -> on.started(), "Store");
     rebuilds(done(), "AskReplicas");
     loadsReceivedState();
   }
@@ -484,10 +498,12 @@ final class LifeTest {
   @Test
   void theStateIsDeletedFirstOnlyWhileAllOtherFullMembersKeepIt() {
     start(Origin.PROGRAM);
-    Answer deleting = new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, 0, true, false, 1);
-    Answer rebuilding = new Answer(Machines.OUTDATED, CHOSEN, CHOSEN, 0, 0, false, false, 1);
+    Answer deleting =
+        new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, 0, true, DisputeState.NONE, 1);
+    Answer rebuilding =
+        new Answer(Machines.OUTDATED, CHOSEN, CHOSEN, 0, 0, false, DisputeState.NONE, 1);
     for (Answer doubtful : List.of(BEHIND, FAILED, deleting, rebuilding)) {
-      expect(NO_ROOM, State.SERVING, "AskReplicas");
+      expect(LifeTest::noRoom, State.SERVING, "AskReplicas");
       assertTrue(life.view().mayDelete());
       life.step(
           answers(HEALTHY, doubtful),
@@ -495,10 +511,10 @@ final class LifeTest {
       assertEquals(State.SERVING, life.view().state());
       assertFalse(life.view().mayDelete());
     }
-    expect(new LifeEvent.RoomLacked(100, List.of(1, 2, 3, 4)), State.SERVING, "AskReplicas");
+    expect(on -> on.roomLacked(100, List.of(1, 2, 3, 4)), State.SERVING, "AskReplicas");
     expect(answers(HEALTHY, HEALTHY), State.SERVING, "");
 
-    expect(NO_ROOM, State.SERVING, "AskReplicas");
+    expect(LifeTest::noRoom, State.SERVING, "AskReplicas");
     rebuilds(answers(HEALTHY, HEALTHY), "StopMachines Report Store");
     rebuilds(done(), "DeleteState");
     rebuilds(done(), "AskReplicas");
@@ -508,20 +524,20 @@ final class LifeTest {
   @Test
   void aSurveyFromBeforeTheClaimDoesNotAllowADeletion() {
     start(Origin.PROGRAM);
-    expect(new LifeEvent.SpaceNeeded(), State.SERVING, "AskReplicas");
+    expect(on -> on.spaceNeeded(), State.SERVING, "AskReplicas");
     LifeEvent early = answers(HEALTHY, HEALTHY);
-    expect(NO_ROOM, State.SERVING, "AskReplicas");
+    expect(LifeTest::noRoom, State.SERVING, "AskReplicas");
     expect(early, State.SERVING, "");
   }
 
   @Test
   void aSkipDuringAnAttemptNeedsMachinesWithoutTheFormerFiles() {
     start(Origin.TYPE);
-    expect(THROWS, State.WAITING, "KeepLog SetTimer AskReplicas");
-    expect(new LifeEvent.Tick(stepTicket), State.WAITING, "AskReplicas");
-    LifeEvent late = new LifeEvent.MachinesCreated(true);
+    expect(thrown(CHOSEN, null), State.WAITING, "KeepLog SetTimer AskReplicas");
+    expect(on -> on.tick(stepTicket), State.WAITING, "AskReplicas");
+    LifeEvent late = on -> on.machinesCreated(true);
     rebuilds(
-        new LifeEvent.SkipLearned(new Skip(CHOSEN, 1, CHOSEN + 1), CHOSEN, 0, 0),
+        on -> on.skipLearned(new Skip(CHOSEN, 1, CHOSEN + 1), CHOSEN, 0),
         "StopMachines Report UseSkips Store");
     rebuilds(late, "");
     rebuilds(done(), "AskReplicas");
@@ -531,11 +547,11 @@ final class LifeTest {
   @Test
   void aFailedStepIsRepeatedAfterAPauseUntilItSucceeds() {
     start(Origin.PROGRAM);
-    rebuilds(DAMAGE, "StopMachines Report Store");
+    rebuilds(LifeTest::damage, "StopMachines Report Store");
     for (int i = 0; i < 5; i++) {
-      rebuilds(new LifeEvent.StepFailed(stepTicket, "too many files"), "Warn SetTimer AskReplicas");
+      rebuilds(on -> on.stepFailed(stepTicket, "too many files"), "Warn SetTimer AskReplicas");
       assertTrue(life.view().reason().endsWith("too many files"));
-      rebuilds(new LifeEvent.Tick(stepTicket), "Store");
+      rebuilds(on -> on.tick(stepTicket), "Store");
     }
     rebuilds(done(), "AskReplicas");
     loadsReceivedState();
@@ -547,8 +563,10 @@ final class LifeTest {
     Exception shortage =
         new IllegalStateException("cannot store the row", new AccessDeniedException("000012.sst"));
     expect(
-        new LifeEvent.StateUnavailable(
-            new MachineFailure(7, CHOSEN, 1001, ExceptionText.of(shortage), shortage, List.of())),
+        on ->
+            on.stateUnavailable(
+                new MachineFailure(
+                    7, CHOSEN, 1001, ExceptionText.of(shortage), shortage, List.of())),
         State.WAITING,
         "KeepLog SetTimer AskReplicas");
 

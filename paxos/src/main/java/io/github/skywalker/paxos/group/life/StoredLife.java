@@ -1,6 +1,8 @@
 package io.github.skywalker.paxos.group.life;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.github.skywalker.machine.MalformedValueException;
+import io.github.skywalker.machine.Skips;
 import io.github.skywalker.paxos.group.status.DisputeCodec;
 import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.paxos.protocol.life.DisputeState;
@@ -13,14 +15,30 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The file with the {@link DisputeState} of a replica. Thread: one that may block. */
-public final class StoredDispute {
-  private static final Logger log = LoggerFactory.getLogger(StoredDispute.class);
+/** The files with the dispute and the skips of a replica. Thread: one that may block. */
+public final class StoredLife {
+  private static final Logger log = LoggerFactory.getLogger(StoredLife.class);
 
-  private StoredDispute() {}
+  private StoredLife() {}
 
-  /** Reads the file. A repair that version 0.5.0 has begun for a digest becomes a dispute. */
-  public static DisputeState read(GroupCheckpoints kept) throws IOException {
+  /**
+   * Reads the skips, which repeat entries of the log. A damaged file counts as empty: the replica
+   * finds the decisions again.
+   */
+  public static Skips readSkips(GroupCheckpoints kept) throws IOException {
+    try {
+      return Skips.decode(kept.markers().skipped().read());
+    } catch (DamagedException | MalformedValueException damaged) {
+      log.warn(
+          "Group {}: the list of skipped commands is not used: {}. The log has them too.",
+          kept.label(),
+          damaged.getMessage());
+      return Skips.NONE;
+    }
+  }
+
+  /** Reads the dispute. A repair that version 0.5.0 has begun for a digest becomes a dispute. */
+  public static DisputeState readDispute(GroupCheckpoints kept) throws IOException {
     if (StateFault.OUTVOTED_MARK.equals(kept.markers().damagedFile())) {
       write(kept, DisputeState.UNKNOWN);
       kept.markers().forgetDamage();
