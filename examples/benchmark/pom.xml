@@ -64,6 +64,17 @@
       <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-tables</artifactId>
     </dependency>
+    <!-- Only the command "features" needs the next two, so the module "peers" does not get them. -->
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-spring-boot-starter</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-tool</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>site.ycsb</groupId>
       <artifactId>core</artifactId>

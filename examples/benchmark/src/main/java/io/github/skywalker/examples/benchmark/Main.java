@@ -20,18 +20,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/**
- * The command line program, with the commands {@code run}, {@code sweep}, {@code limit}, {@code
- * table}, {@code reads}, {@code idle}, {@code failover}, {@code overload}, {@code managed}, {@code
- * sites}, {@code store}, {@code locks} and {@code threads}.
- */
+/** The command line program. */
 @Command(
     name = "benchmark",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       FailoverCommand.class,
+      FeaturesCommand.class,
       GroupsCommand.class,
-      HttpCommand.class,
       LocksCommand.class,
       ManagedCommand.class,
       QueriesCommand.class,

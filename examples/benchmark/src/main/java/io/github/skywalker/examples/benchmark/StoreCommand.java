@@ -197,8 +197,7 @@ final class StoreCommand {
 
   @Command(
       mixinStandardHelpOptions = true,
-      description =
-          "Measures the change feed beside the watch of etcd, and messages between two groups.")
+      description = "Measures the change feed beside the watch of etcd.")
   int feed(
       @Option(
               names = "--subscribers",

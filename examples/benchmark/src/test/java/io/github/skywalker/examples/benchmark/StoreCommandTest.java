@@ -113,7 +113,7 @@ final class StoreCommandTest {
                 + " --java-options=-XX:TieredStopAtLevel=1"),
         err::toString);
     assertPrinted("median +skywalker steady +[1-9]");
-    assertPrinted("median +skywalker messages +[1-9]");
+    assertPrinted("median +skywalker proposals +[1-9]");
   }
 
   @Test

@@ -20,8 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Runs the {@link FeedLoads} on several stores in turn. The first store is the library, which also
- * has messages.
+ * Runs the {@link FeedLoads} on several stores in turn. The first store is the library.
  *
  * @param connections the number of connections that the subscribers share
  * @param window the number of puts in flight
@@ -115,7 +114,6 @@ public record FeedComparison(
       List<Series> stores = select(all, kind);
       stores.stream().skip(1).forEach(other -> out.println(ratio(stores.get(0), other)));
     }
-    out.println(ratio(select(all, Kind.MESSAGES).get(0), select(all, Kind.PROPOSALS).get(0)));
   }
 
   private static List<Series> select(List<Series> all, Kind kind) {

@@ -11,9 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.DoubleStream;
@@ -29,22 +26,12 @@ record FeedLoads(WatchedStore store, DataSet data, int window) {
   /** The number of puts in a burst. */
   static final int BURST_PUTS = 500;
 
-  private static final Duration POLL = Duration.ofMillis(2);
-
-  /**
-   * Delays a writer that has found the backlog full. Otherwise refusals would become most of the
-   * load.
-   */
-  private static final Executor AFTER_REST =
-      CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS);
-
   /** A load. examples/benchmark/docs/feed.md describes each one. */
   enum Kind {
     DELAY,
     STEADY,
     BURST,
-    PROPOSALS,
-    MESSAGES
+    PROPOSALS
   }
 
   /** Generates load for as long as a condition holds, and returns the number of its results. */
@@ -62,7 +49,7 @@ record FeedLoads(WatchedStore store, DataSet data, int window) {
           switch (kind) {
             case DELAY -> 1;
             case STEADY, BURST -> Integer.parseInt(words[3]);
-            case PROPOSALS, MESSAGES -> 0;
+            case PROPOSALS -> 0;
           };
       subscribers.start(count, Integer.parseInt(words[4]));
       return switch (kind) {
@@ -71,7 +58,6 @@ record FeedLoads(WatchedStore store, DataSet data, int window) {
         case BURST -> rate(time, hasTime -> bursts(subscribers, hasTime));
         case PROPOSALS ->
             rate(time, hasTime -> repeat(hasTime, () -> store.put(List.of(data.randomPut()))));
-        case MESSAGES -> rate(time, hasTime -> messages((RemoteFeedStore) store, hasTime));
       };
     }
   }
@@ -114,27 +100,6 @@ record FeedLoads(WatchedStore store, DataSet data, int window) {
       }
     } while (hasTime.getAsBoolean());
     return subscribers.checkedEvents();
-  }
-
-  private long messages(RemoteFeedStore groups, BooleanSupplier hasTime) throws IOException {
-    long before = groups.relayed();
-    AtomicLong refused = new AtomicLong();
-    long proposed =
-        repeat(
-            hasTime,
-            () ->
-                groups
-                    .relay(data.randomPut())
-                    .thenCompose(isSent ->
-                        isSent
-                            ? CompletableFuture.completedFuture(0L)
-                            : CompletableFuture.supplyAsync(refused::incrementAndGet, AFTER_REST)));
-    long sent = proposed - refused.get();
-    // The comparison ends a worker that does not answer.
-    while (groups.relayed() - before != sent) {
-      Waiting.sleep(POLL);
-    }
-    return sent;
   }
 
   /**

@@ -17,7 +17,7 @@ final class LocalStore implements Store {
   LocalStore(Path directory) throws IOException {
     String address = "127.0.0.1:" + FreePorts.find(1).get(0);
     server = new StoreNode(address, List.of(address), directory);
-    group = server.createGroupOrClose(StoreNode.GROUP, 1);
+    group = server.createGroupOrClose(1);
   }
 
   @Override

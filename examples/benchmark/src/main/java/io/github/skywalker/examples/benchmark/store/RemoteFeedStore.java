@@ -1,28 +1,22 @@
 package io.github.skywalker.examples.benchmark.store;
 
 import io.github.skywalker.api.FeedSubscription;
-import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.client.Client;
-import io.github.skywalker.client.RemoteGroup;
-import io.github.skywalker.examples.benchmark.meter.Waiting;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A {@link RemoteStore} with a feed, and with a second group that sends messages to it. */
+/** A {@link RemoteStore} with a feed. */
 public final class RemoteFeedStore extends RemoteStore implements WatchedStore {
   private final List<String> addresses;
-  private final RemoteGroup relay;
 
   private RemoteFeedStore(List<String> addresses) throws IOException {
     super(addresses);
     this.addresses = addresses;
-    this.relay = client.group(RelayMachine.GROUP);
   }
 
   public static void main(String[] arguments) throws IOException {
@@ -37,37 +31,11 @@ public final class RemoteFeedStore extends RemoteStore implements WatchedStore {
 
   private static Closeable startServer(String address, List<String> addresses, Path directory)
       throws IOException {
-    StoreNode node =
-        new StoreNode(
-            address,
-            addresses,
-            directory,
-            Map.of(StoreNode.GROUP, EmittingMachine::new, RelayMachine.GROUP, RelayMachine::new));
+    StoreNode node = new StoreNode(address, addresses, directory, EmittingMachine::new);
     if (addresses.indexOf(address) == addresses.size() - 1) {
-      for (String name : List.of(StoreNode.GROUP, RelayMachine.GROUP)) {
-        var _ = node.createGroupOrClose(name, addresses.size());
-      }
+      var _ = node.createGroupOrClose(addresses.size());
     }
     return node;
-  }
-
-  /** Makes the second group send a put. The result is false if its backlog is full. */
-  CompletableFuture<Boolean> relay(Put put) {
-    return relay
-        .propose(StoreMachine.CODECS.command(List.of(put)))
-        .thenApply(StoreMachine.CODECS::result)
-        .thenApply(result -> result.length > 0);
-  }
-
-  /** Returns the number of messages that were executed and answered. */
-  long relayed() throws IOException {
-    return RelayMachine.count(
-        Waiting.result(
-            "The count of the replies",
-            relay
-                .query(
-                    StoreMachine.CODECS.query(RelayMachine.EXECUTED), ReadConsistency.LINEARIZABLE)
-                .thenApply(StoreMachine.CODECS::result)));
   }
 
   @Override

@@ -33,7 +33,7 @@ public class RemoteStore implements Store {
       throws IOException {
     StoreNode node = new StoreNode(address, addresses, directory);
     if (addresses.indexOf(address) == addresses.size() - 1) {
-      var _ = node.createGroupOrClose(StoreNode.GROUP, addresses.size());
+      var _ = node.createGroupOrClose(addresses.size());
     }
     return node;
   }

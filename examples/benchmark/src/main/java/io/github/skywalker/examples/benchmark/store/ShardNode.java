@@ -45,10 +45,30 @@ public final class ShardNode {
   /** Starts three processes whose main method calls {@link #serve}, and returns their addresses. */
   public static String[] startAll(
       Class<?> main, List<String> javaOptions, Path directory, Closer closer) throws IOException {
-    List<String> addresses = FreePorts.find(3).stream().map(port -> "127.0.0.1:" + port).toList();
+    List<String> addresses = freeAddresses();
+    for (ChildProcess node : start(main, javaOptions, directory, addresses, closer)) {
+      node.ask("ready?");
+    }
+    return addresses.toArray(String[]::new);
+  }
+
+  /** Returns addresses for three nodes. */
+  public static List<String> freeAddresses() {
+    return FreePorts.find(3).stream().map(port -> "127.0.0.1:" + port).toList();
+  }
+
+  /** Starts a process for each address, with the arguments of {@link #serve}. */
+  public static List<ChildProcess> start(
+      Class<?> main,
+      List<String> javaOptions,
+      Path directory,
+      List<String> addresses,
+      Closer closer)
+      throws IOException {
     List<ChildProcess> nodes = new ArrayList<>();
     for (String address : addresses) {
       List<String> command = new ArrayList<>(JavaProcess.command());
+      command.add("--enable-native-access=ALL-UNNAMED");
       command.addAll(javaOptions);
       command.addAll(
           List.of(main.getName(), directory.resolve("node-" + nodes.size()).toString(), address));
@@ -57,10 +77,7 @@ public final class ShardNode {
       closer.register(node::kill);
       nodes.add(node);
     }
-    for (ChildProcess node : nodes) {
-      node.ask("ready?");
-    }
-    return addresses.toArray(String[]::new);
+    return nodes;
   }
 
   public static void main(String[] arguments) throws IOException {
@@ -70,7 +87,6 @@ public final class ShardNode {
   private static Map<String, GroupType> types(RocksEngine engine, Path directory) {
     Map<String, GroupType> types = new HashMap<>();
     types.put(QueryComparison.TYPE, group -> group.machine(new QueryComparison.Echo()));
-    types.put(GatewayComparison.TYPE, group -> group.machine(GatewayComparison.Counters::new));
     for (ShardComparison.State state : ShardComparison.State.values()) {
       types.put(state.name(), typeOf(state, engine, directory));
     }

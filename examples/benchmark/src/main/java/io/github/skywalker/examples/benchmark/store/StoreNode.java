@@ -15,7 +15,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 
 /** A managed node for a {@link StoreMachine}, with the default options of the library. */
@@ -26,17 +25,14 @@ final class StoreNode implements Closeable {
   private final Node node;
 
   StoreNode(String address, List<String> founders, Path directory) throws IOException {
-    this(address, founders, directory, Map.of(GROUP, StoreMachine::new));
+    this(address, founders, directory, StoreMachine::new);
   }
 
-  /**
-   * Starts a node with a machine for each name. A name stands for a type, and for its only group.
-   */
   StoreNode(
       String address,
       List<String> founders,
       Path directory,
-      Map<String, Function<RocksDatabase, StoreMachine>> machines)
+      Function<RocksDatabase, StoreMachine> machine)
       throws IOException {
     engine = RocksEngine.builder().build();
     ManagedOptions.Builder managed =
@@ -45,13 +41,9 @@ final class StoreNode implements Closeable {
             .join(founders.toArray(String[]::new))
             .maxClients(1 + FeedComparison.MAX_CONNECTIONS)
             .clientsMaySubscribe(true);
-    machines.forEach((name, machine) ->
-        managed.groupType(
-            name,
-            new RocksGroupType(
-                engine,
-                directory.resolve("databases").resolve(name),
-                (group, database) -> group.machine(machine.apply(database)))));
+    managed.groupType(
+        GROUP,
+        RocksGroupType.of(engine, directory.resolve("databases").resolve(GROUP), machine::apply));
     try {
       node =
           PaxosNode.start(
@@ -63,14 +55,15 @@ final class StoreNode implements Closeable {
   }
 
   /** Waits for a number of nodes, creates the group on them, and returns its id. */
-  int createGroupOrClose(String name, int replicas) throws IOException {
+  int createGroupOrClose(int replicas) throws IOException {
     try {
       Waiting.result("The start of the node", node.ready());
       Catalog catalog = node.control().catalog();
       ManagedNodes.await(
           "the nodes have not joined",
           () -> catalog.layout().nodes().stream().filter(Layout.Host::isUp).count() == replicas);
-      return Waiting.result("The creation of the group", catalog.createGroup(name, name, replicas));
+      return Waiting.result(
+          "The creation of the group", catalog.createGroup(GROUP, GROUP, replicas));
     } catch (IOException | RuntimeException failed) {
       close();
       throw failed;
