@@ -79,19 +79,19 @@ final class ManualTest {
   @Test
   void theMachineOfTheReadmeRunsInItsFirstProgramWithoutRocksDb() throws Exception {
     List<String> blocks = blocksOf("README.md");
-    int call = blocks.get(1).indexOf("long apples =");
+    int call = blocks.get(0).indexOf("long apples =");
     String machine =
         "import io.github.skywalker.api.records.*; import io.github.skywalker.machine.tables.*;"
-            + blocks.get(1).substring(0, call);
+            + blocks.get(0).substring(0, call);
     String program =
         blocks
-            .get(0)
+            .get(1)
             .replace("127.0.0.1:7101", address)
             .replace("Counting::new", "Stock::new")
             .replace("visits", "shop")
             .replaceFirst(
                 "(?s)byte\\[] value.*outputBytes\\(\\)\\)\\);",
-                blocks.get(1).substring(call) + "System.out.println(apples);");
+                blocks.get(0).substring(call) + "System.out.println(apples);");
     compile(WITHOUT_ROCKSDB, Map.of("Counting", program, "Stock", machine));
 
     assertEquals("5\n", run(WITHOUT_ROCKSDB, "Counting"));
