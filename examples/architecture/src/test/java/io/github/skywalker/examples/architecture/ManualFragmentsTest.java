@@ -19,14 +19,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compiles the Java blocks of the pages on building a service, in the context of the {@link
- * ReleasedManual}. {@code ManualTest} of the queue runs the pages that are missing here.
+ * Compiles the Java blocks of the manual, in the context of the {@link ReleasedManual}. {@code
+ * ManualTest} of the queue runs the pages that are missing here.
  */
 class ManualFragmentsTest {
 
   private static final List<String> PAGES =
       List.of(
           "first-service records tables shards migrations state-on-disk feed coordination spring managed machines move static"
+              .concat(" production security metrics data deploy cluster repair faulty-machine")
               .split(" "));
 
   /** A text in a fragment, the supertypes of its class, and the body. Others are statements. */
@@ -42,6 +43,11 @@ class ManualFragmentsTest {
       void announce               | extends Stock | record Changed(String item, long available) {} RecordCodec<Changed> EVENTS; $
       EVENTS.decode               | | void run(RecordCodec<String> EVENTS) { $ }
       onError                     | implements FeedListener | $
+      public int version()        | implements StateMachine | long count; $
+      return Optional.of(() -> held | implements StateMachine | Long count; $
+      return DISK_FULL            | | byte[] run() { $ return null; }
+      policy.withMessages         | | void run(ClientPolicy policy) { $ }
+      Observations.serve          | | void run(io.micrometer.observation.ObservationRegistry registry, Service SERVICE) { $ }
       public byte[] execute       | implements StateMachine | long balance; $
       scheduleWithFixedDelay      | | void run(ScheduledExecutorService scheduler, Candidacy candidacy) { $ }
       @Scheduled                  | | static class Reports { Candidacy candidacy; $ }
