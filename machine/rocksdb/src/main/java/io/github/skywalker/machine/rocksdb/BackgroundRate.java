@@ -45,6 +45,16 @@ final class BackgroundRate {
     writtenSinceCheck.addAndGet(bytes);
   }
 
+  /** Returns whether anything was written since the last check. */
+  boolean hasWrites() {
+    return writtenSinceCheck.get() > 0;
+  }
+
+  /** Returns whether the earlier writes no longer count for the rate. */
+  synchronized boolean hasNoRecentWrites() {
+    return writtenPerSecond < FADING_CHECKS;
+  }
+
   /**
    * Sets the rate for the time until the next check.
    *

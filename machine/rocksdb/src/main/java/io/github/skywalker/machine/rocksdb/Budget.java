@@ -58,6 +58,10 @@ final class Budget {
   private static final int MAX_FILES_PER_DATABASE = 1024;
   private static final int COMMIT_CHECK_MILLIS = 1000;
   private static final int COUNT_MILLIS = 1000;
+
+  /** An idle engine with ample space omits so many checks in a row. Each visits all databases. */
+  private static final int RESTING_CHECKS = 20;
+
   private static final long MAX_DEFERRED_BYTES = 16 << 20;
   private static final int MAX_WRITERS = 16;
   private static final int IDLE_THREAD_SECONDS = 2;
@@ -123,6 +127,9 @@ final class Budget {
   /** The size from which write buffers are flushed. It is less while a volume is nearly full. */
   private volatile long bufferLimit;
 
+  /** The checks of the space that are still omitted, unless there is a write. Thread: the timer. */
+  private int restingChecks;
+
   private volatile int filesPerDatabase;
   private volatile boolean isStopping;
 
@@ -177,6 +184,10 @@ final class Budget {
   }
 
   private void checkSpace() {
+    if (restingChecks > 0 && !background.hasWrites()) {
+      restingChecks--;
+      return;
+    }
     long limit = Long.MAX_VALUE;
     for (Map.Entry<SharedVolume, List<RocksFiles>> each :
         databases.stream().collect(Collectors.groupingBy(database -> database.volume)).entrySet()) {
@@ -201,6 +212,12 @@ final class Budget {
     if (worked > 0) {
       volumes.keySet().forEach(share -> share.compacted(worked));
     }
+    boolean rests =
+        worked == 0
+            && limit == Long.MAX_VALUE
+            && background.hasNoRecentWrites()
+            && volumes.values().stream().noneMatch(SharedVolume::isDeletedSpaceWanted);
+    restingChecks = rests ? RESTING_CHECKS : 0;
   }
 
   private void checkFiles() {

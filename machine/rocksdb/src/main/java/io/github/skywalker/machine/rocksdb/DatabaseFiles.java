@@ -280,6 +280,11 @@ final class DatabaseFiles {
     }
   }
 
+  /** See {@link SmallState#read}. */
+  @Nullable SmallState readSmall(long instance) {
+    return SmallState.read(directory, budget, instance);
+  }
+
   private Path sibling(String suffix) {
     return sibling(directory, suffix);
   }

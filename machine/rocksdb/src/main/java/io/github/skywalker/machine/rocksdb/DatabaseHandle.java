@@ -146,6 +146,19 @@ final class DatabaseHandle {
     }
   }
 
+  /** Returns the records without opening RocksDB; null if it is open, or they are not few. */
+  @Nullable SmallState readIfClosed() {
+    lock.lock();
+    try {
+      if (db != null || isClosed) {
+        return null;
+      }
+      return isBlank ? new SmallState() : files.readSmall(storedInstance);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Keeps RocksDB open from its next use until {@link #release}. */
   void hold() {
     count(1);

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -421,6 +422,14 @@ public final class RocksDatabase implements AutoCloseable {
   }
 
   /* Checkpoints and digests. */
+
+  /** Returns the present rows of a small database that is closed; otherwise null. */
+  @Nullable SortedMap<byte[], byte[]> rowsIfClosed() {
+    requireUsable();
+    SmallState stored =
+        isWriting() || pending.bytes() > SmallState.MAX_BYTES ? null : handle.readIfClosed();
+    return stored == null ? null : stored.rowsAfter(pending);
+  }
 
   /** Captures the records of the last commit for reading. The caller closes the result. */
   public RocksSnapshot snapshot() {

@@ -30,6 +30,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -89,6 +90,11 @@ public abstract class RocksMachine<C, Q, R>
 
   /** A command of the instance that such an exception has interrupted; null if there is none. */
   private @Nullable Execution interrupted;
+
+  /** The last result of {@link #digestIfClosed}, and its instance. */
+  private byte @Nullable [] closedDigest;
+
+  private long closedDigestAt;
 
   /**
    * Creates a machine with the state that a database has.
@@ -656,6 +662,7 @@ public abstract class RocksMachine<C, Q, R>
 
   private void use(RocksDatabase next) {
     database = next;
+    closedDigest = null;
     interrupted = null;
     if (isClosing) {
       next.beginStop();
@@ -669,25 +676,37 @@ public abstract class RocksMachine<C, Q, R>
 
   @Override
   public final Optional<StateDigest> stateDigest() throws IOException {
-    if (afterCommit(this::isTakingOver)) {
-      return Optional.empty(); // It would differ from a digest of the earlier machine.
-    }
-    Optional<byte[]> stored = readStoredDigest();
-    return Optional.of(
-        stored.isPresent() ? stored::get : new RowDigest(afterCommit(database::snapshot)));
-  }
-
-  private Optional<byte[]> readStoredDigest() throws IOException {
     commits.lock.lock();
     Transaction state = new Transaction(database);
     try {
-      return storedDigest(state);
+      database.requireUsable();
+      if (isTakingOver()) {
+        return Optional.empty(); // It would differ from a digest of the earlier machine.
+      }
+      Optional<byte[]> known = storedDigest(state).or(this::digestIfClosed);
+      return Optional.of(
+          known.isPresent() ? known::get : new RowDigest(afterCommit(database::snapshot)));
     } catch (UncheckedIOException failure) {
       throw requireNonNull(failure.getCause());
     } finally {
       state.end();
       commits.lock.unlock();
     }
+  }
+
+  /**
+   * A node with many groups compares each of them after a change, and after the start of a peer.
+   */
+  private Optional<byte[]> digestIfClosed() {
+    if (!commits.isBetweenInstances() || database.handle().present() != null) {
+      return Optional.empty();
+    }
+    if (closedDigest == null || closedDigestAt != executedUpTo()) {
+      SortedMap<byte[], byte[]> rows = database.rowsIfClosed();
+      closedDigest = rows == null ? null : RowDigest.of(rows);
+      closedDigestAt = executedUpTo();
+    }
+    return Optional.ofNullable(closedDigest).map(byte[]::clone);
   }
 
   /** Runs a call that needs all executed instances in the last commit. */

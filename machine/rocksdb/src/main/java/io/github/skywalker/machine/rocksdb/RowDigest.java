@@ -9,10 +9,22 @@ import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.SortedMap;
 
 /** The SHA-256 of all rows of a {@link RocksMachine}. All releases must compute it alike. */
 record RowDigest(RocksSnapshot snapshot) implements StateDigest {
   private static final int PAGE_ROWS = 512;
+
+  /** Returns the digest of rows that are in memory. */
+  static byte[] of(SortedMap<byte[], byte[]> rows) {
+    Hasher hash = Hashing.sha256().newHasher();
+    rows.forEach((key, value) -> add(hash, key, value));
+    return hash.hash().asBytes();
+  }
+
+  private static void add(Hasher hash, byte[] key, byte[] value) {
+    hash.putInt(key.length).putInt(value.length).putBytes(key).putBytes(value);
+  }
 
   @Override
   public byte[] compute() throws IOException {
@@ -26,8 +38,7 @@ record RowDigest(RocksSnapshot snapshot) implements StateDigest {
       List<Row> page = snapshot.page(Transaction.FIRST, Transaction.END, PAGE_ROWS);
       while (!page.isEmpty()) {
         for (Row row : page) {
-          hash.putInt(row.key().length).putInt(row.value().length);
-          hash.putBytes(row.key()).putBytes(row.value());
+          add(hash, row.key(), row.value());
           pause.run();
         }
         byte[] next = Keys.after(page.get(page.size() - 1).key());

@@ -6,6 +6,7 @@ import static io.github.skywalker.machine.rocksdb.Texts.texts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -145,6 +146,62 @@ class RocksMachineTest {
 
   private static Consumer<KeyValueStore> put(String key, String value) {
     return state -> state.put(bytes(key), bytes(value));
+  }
+
+  @Test
+  void theDigestOfASmallStateNeedsNoOpenDatabase() throws Exception {
+    try (RocksEngine narrow = RocksEngine.builder().openFiles(20).build()) {
+      var _ = List.of(narrow.open(directory.resolve("a")), narrow.open(directory.resolve("b")));
+      RocksDatabase database = narrow.open(directory.resolve("small"));
+      Scripted closed = new Scripted(database);
+      for (int round = 1; round <= 3; round++) { // The first one has no files.
+        for (Consumer<KeyValueStore> command :
+            List.of(
+                put("kept" + round, "1"),
+                put("gone" + round, "2"),
+                put("kept1", "" + round),
+                state -> state.delete(bytes("gone1")))) {
+          machine.run(command);
+          closed.run(command);
+          assertEquals(machine.digest(), closed.digest());
+          assertNull(database.handle().present());
+        }
+        closed.checkpoint().orElseThrow().capture().close();
+        closeFiles(database);
+        assertEquals(machine.digest(), closed.digest());
+        assertNull(database.handle().present());
+      }
+
+      Consumer<KeyValueStore> large = put("large", "x".repeat(SmallState.MAX_BYTES));
+      machine.run(large);
+      closed.run(large);
+      assertEquals(machine.digest(), closed.digest());
+      closeFiles(database);
+      assertEquals(machine.digest(), closed.digest());
+    }
+  }
+
+  private static void closeFiles(RocksDatabase database) {
+    database.flush();
+    Await.slowly(10, "the database to close")
+        .until(() -> database.handle().closeIfIdle() == DatabaseHandle.Yield.CLOSED);
+  }
+
+  @Test
+  void aDigestReportsAMissingTableOfAClosedDatabase() throws Exception {
+    RocksDatabase database = engine.open(directory.resolve("damaged"));
+    Scripted closed = new Scripted(database);
+    closed.run(put("key", "value"));
+    String intact = closed.digest();
+    closeFiles(database);
+    for (Path file : MoreFiles.listFiles(directory.resolve("damaged"))) {
+      if (file.toString().endsWith(".sst")) {
+        Files.delete(file);
+      }
+    }
+
+    assertThrows(IOException.class, closed::digest, intact);
+    assertFalse(database.isUsable());
   }
 
   @Test
