@@ -30,11 +30,9 @@ final class GroupIndex {
   /** The positions of the values in the open segment. */
   PositionList open = new PositionList();
 
-  /** Whether this object is removed when no segment contains a record of the group any more. */
-  boolean isForgotten;
-
-  GroupIndex(int group) {
+  GroupIndex(int group, long dropBase) {
     this.group = group;
+    this.dropBase = dropBase;
   }
 
   int group() {

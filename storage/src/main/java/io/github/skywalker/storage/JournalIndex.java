@@ -7,7 +7,6 @@ import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
@@ -21,14 +20,20 @@ import org.jspecify.annotations.Nullable;
  * <p>The log writer updates it once for each batch. Thread: any for all lookups. No lock is held
  * while a file or the {@link SegmentIndex} is read.
  */
+@SuppressWarnings("ReferenceEquality") // The identity is meant.
 final class JournalIndex {
 
   /** The size of the array of recently used groups; a power of two. */
   private static final int RECENT_GROUPS = 64;
 
+  /** Stands for each forgotten group while a segment has one of its records. It never changes. */
+  private static final GroupIndex FORGOTTEN = new GroupIndex(0, Long.MAX_VALUE);
+
   final SegmentPositions segmentPositions;
   private final IntMap<GroupIndex> groups = new IntMap<>();
-  private final List<GroupIndex> inOpenSegment = new ArrayList<>();
+
+  /** The groups with a record in the open segment that {@link #openGroups} lacks. */
+  private final List<GroupIndex> added = new ArrayList<>();
 
   /**
    * The groups that were used last, by the lowest bits of their ids. Saves a lookup in {@link
@@ -41,7 +46,7 @@ final class JournalIndex {
 
   private @Nullable Segment open;
 
-  /** The sorted ids of as many first elements of {@link #inOpenSegment}. */
+  /** The sorted ids of the other groups with a record in the open segment. */
   private int[] openGroups = GroupSet.NONE;
 
   private long visits;
@@ -54,7 +59,7 @@ final class JournalIndex {
   /** Removes all entries. */
   synchronized void clear() {
     groups.clear();
-    inOpenSegment.clear();
+    added.clear();
     openGroups = GroupSet.NONE;
     Arrays.fill(recent, null);
     sealed = new Segment[0];
@@ -68,13 +73,11 @@ final class JournalIndex {
 
   /** Returns the groups with a record in the open segment. The caller must not change the array. */
   synchronized int[] openGroups() {
-    if (openGroups.length < inOpenSegment.size()) {
-      int[] added = new int[inOpenSegment.size() - openGroups.length];
-      for (int i = 0; i < added.length; i++) {
-        added[i] = inOpenSegment.get(openGroups.length + i).group();
-      }
-      visits += added.length;
-      openGroups = GroupSet.union(openGroups, GroupSet.sorted(added, added.length));
+    if (!added.isEmpty()) {
+      int[] ids = added.stream().mapToInt(GroupIndex::group).sorted().toArray();
+      added.clear();
+      visits += ids.length;
+      openGroups = GroupSet.union(openGroups, ids);
     }
     return openGroups;
   }
@@ -125,7 +128,7 @@ final class JournalIndex {
     if (groupIndex.openSegment != segment) {
       groupIndex.openSegment = segment;
       groupIndex.open = new PositionList();
-      inOpenSegment.add(groupIndex);
+      added.add(groupIndex);
     }
   }
 
@@ -199,27 +202,35 @@ final class JournalIndex {
     int slot = group & (RECENT_GROUPS - 1);
     GroupIndex groupIndex = recent[slot];
     if (groupIndex == null || groupIndex.group() != group) {
-      groupIndex = groups.computeIfAbsent(group, GroupIndex::new);
+      groupIndex = groups.computeIfAbsent(group, id -> new GroupIndex(id, 0));
+      groupIndex = groupIndex == FORGOTTEN ? revive(group) : groupIndex;
       recent[slot] = groupIndex;
     }
     return groupIndex;
   }
 
+  /** The log may have been copying the state of a group when that was forgotten. */
+  private GroupIndex revive(int group) {
+    GroupIndex revived = new GroupIndex(group, Objects.requireNonNull(open).base());
+    revived.openSegment = GroupSet.contains(openGroups(), group) ? open : null;
+    groups.put(group, revived);
+    return revived;
+  }
+
   /** Ends the open segment. */
   synchronized Segment seal(long lastBatch, int end) {
     Segment segment = Objects.requireNonNull(open);
-    inOpenSegment.sort(Comparator.comparingInt(GroupIndex::group));
-    int[] present = new int[inOpenSegment.size()];
+    int[] present = openGroups();
     PositionList[] lists = new PositionList[present.length];
     for (int i = 0; i < present.length; i++) {
-      GroupIndex groupIndex = inOpenSegment.get(i);
-      present[i] = groupIndex.group();
+      GroupIndex groupIndex = Objects.requireNonNull(groups.get(present[i]));
       lists[i] = groupIndex.open;
-      lists[i].trim();
-      groupIndex.openSegment = null;
-      groupIndex.open = new PositionList();
+      if (groupIndex != FORGOTTEN) {
+        lists[i].trim();
+        groupIndex.openSegment = null;
+        groupIndex.open = new PositionList();
+      }
     }
-    inOpenSegment.clear();
     openGroups = GroupSet.NONE;
     segment.seal(lastBatch, end, present, lists);
     open = null;
@@ -262,21 +273,22 @@ final class JournalIndex {
   /** See {@link LogStore#forget}. */
   synchronized void forget(int group) {
     GroupIndex groupIndex = groups.get(group);
-    if (groupIndex != null && groupIndex.last == 0 && groupIndex.cleanedUpTo == 0) {
+    if (groupIndex != null
+        && groupIndex != FORGOTTEN
+        && groupIndex.last == 0
+        && groupIndex.cleanedUpTo == 0) {
       setState(groupIndex, null);
-      groupIndex.isForgotten = true;
+      groups.put(group, FORGOTTEN);
+      recent[group & (RECENT_GROUPS - 1)] = null;
+      var _ = openGroups(); // Frees the object.
     }
   }
 
   private void removeIfUnused(int group) {
-    GroupIndex groupIndex = groups.get(group);
-    if (groupIndex != null
-        && groupIndex.isForgotten
-        && groupIndex.isEmpty()
-        && groupIndex.openSegment == null
+    if (groups.get(group) == FORGOTTEN
+        && !GroupSet.contains(openGroups(), group)
         && Arrays.stream(sealed).allMatch(segment -> segment.find(group) < 0)) {
       groups.remove(group);
-      recent[group & (RECENT_GROUPS - 1)] = null;
     }
   }
 

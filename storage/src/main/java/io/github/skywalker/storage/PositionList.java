@@ -8,9 +8,10 @@ import java.util.Arrays;
  * arrive in rising order, so {@link #put} mostly appends.
  */
 final class PositionList {
+  private static final long[] NO_ROWS = {};
 
   /** Two numbers for each value: its instance, and its offset together with its length. */
-  private long[] rows = new long[2 * 4];
+  private long[] rows = NO_ROWS;
 
   private int count;
 
@@ -68,7 +69,7 @@ final class PositionList {
     }
     int at = -found - 1;
     if (2 * count == rows.length) {
-      rows = Arrays.copyOf(rows, 2 * rows.length);
+      rows = Arrays.copyOf(rows, Math.max(2 * 4, 2 * rows.length));
     }
     System.arraycopy(rows, 2 * at, rows, 2 * (at + 1), 2 * (count - at));
     count++;

@@ -37,6 +37,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the journal on a simulated disk. */
 @Tag("real-time")
@@ -327,6 +329,29 @@ class JournalTest {
     journal = fixture.crashAndOpen();
     assertEquals(Set.of(0, 8), journal.groups());
     assertEquals("idle", text(journal.state(8)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100})
+  void aRecordOfAForgottenGroupBringsNoValueBack(int laterValues) throws IOException {
+    Journal journal = fixture.open();
+    write(journal, state(7, "alive"), value(7, 1, "gone"));
+    for (int i = 1; i <= 100; i++) {
+      write(journal, value(0, i, "x".repeat(100)));
+    }
+    write(journal, state(7, "removed"), drop(7));
+    journal.forget(7);
+    for (int i = 1; i <= laterValues; i++) {
+      write(journal, value(1, i, "x".repeat(100)));
+    }
+
+    write(journal, state(7, "copied"));
+    for (int i = 1; i <= 100; i++) {
+      write(journal, value(2, i, "x".repeat(100)));
+    }
+
+    assertEquals("copied", text(journal.state(7)));
+    assertNull(journal.read(7, 1));
   }
 
   @Test
