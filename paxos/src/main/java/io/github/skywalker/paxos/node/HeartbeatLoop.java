@@ -473,7 +473,7 @@ final class HeartbeatLoop {
     Map<Integer, Runnable> steps = new LinkedHashMap<>();
     for (HostedReplica hosted : named) {
       Heartbeats.GroupProgress mark = hosted.state();
-      Group group = groups.get(mark.group());
+      Group group = groups.get(hosted.group());
       if (group == null) {
         continue;
       }
@@ -491,7 +491,7 @@ final class HeartbeatLoop {
         withNewMachines.add(group.id());
       }
       if (isQueued || view.isNews(from, fromBoot, mark, hosted.chosenUpTo())) {
-        steps.put(mark.group(), () -> pass(group, from, fromBoot, hosted));
+        steps.put(hosted.group(), () -> pass(group, from, fromBoot, hosted));
       } else {
         pass(group, from, fromBoot, hosted);
       }
@@ -517,7 +517,7 @@ final class HeartbeatLoop {
                     from, fromBoot, chosenUpTo, mark.participation(), mark.fastFailover()));
           }
         };
-    loops.mailboxOf(mark.group()).offer(from, Mailbox.MESSAGE_OVERHEAD_BYTES, task);
+    loops.mailboxOf(hosted.group()).offer(from, Mailbox.MESSAGE_OVERHEAD_BYTES, task);
   }
 
   /** The witness repeats its request, so the result does not matter. Rule W10. */

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.controllers.health;
 
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats.GroupProgress;
 
 /**
@@ -8,6 +10,10 @@ import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats.GroupProgress;
  * <p>Thread: heartbeat loop for changes, any for reading.
  */
 public final class HostedReplica {
+  /** Most replicas have the same state, apart from their group and its numbers. */
+  private static final Interner<GroupProgress> STATES = Interners.newWeakInterner();
+
+  private final int group;
   private volatile GroupProgress state;
 
   private volatile long chosenUpTo;
@@ -27,7 +33,8 @@ public final class HostedReplica {
   private long lastAt;
 
   HostedReplica(GroupProgress first, int contact, long now) {
-    this.state = first;
+    this.group = first.group();
+    this.state = STATES.intern(first.withoutNumbers());
     this.chosenUpTo = first.chosenUpTo();
     this.storedUpTo = first.storedUpTo();
     this.catchUpTo = first.chosenUpTo();
@@ -37,13 +44,17 @@ public final class HostedReplica {
     this.lastAt = now;
   }
 
-  /** The last report of more than numbers. Its own numbers are outdated. */
+  public int group() {
+    return group;
+  }
+
+  /** The last report, {@linkplain GroupProgress#withoutNumbers without its numbers}. */
   public GroupProgress state() {
     return state;
   }
 
   void setState(GroupProgress next) {
-    state = next;
+    state = STATES.intern(next.withoutNumbers());
   }
 
   /**

@@ -291,7 +291,7 @@ public final class PeerGroups {
     }
     advance(peer, hosted, mark.chosenUpTo(), mark.storedUpTo(), now);
     Heartbeats.GroupProgress before = hosted.state();
-    if (before.at(mark.chosenUpTo(), mark.storedUpTo()).equals(mark)) {
+    if (before.equals(mark.withoutNumbers())) {
       return hosted; // Heartbeats also repeat the reports of idle groups.
     }
     hosted.setState(mark);
@@ -309,7 +309,7 @@ public final class PeerGroups {
     isNews |= chosen < hosted.chosenUpTo(); // A replica has lost values.
     hosted.advance(chosen, stored, peer.contact, peer.isCurrent, now, leaseNanos);
     if (isNews) {
-      changes.progressed(hosted.state().group());
+      changes.progressed(hosted.group());
     }
   }
 

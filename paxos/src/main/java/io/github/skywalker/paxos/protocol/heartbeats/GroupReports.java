@@ -117,7 +117,7 @@ public final class GroupReports {
         upTo = report.changedAt - 1;
         break;
       }
-      states.add(report.state.at(report.chosenUpTo, report.storedUpTo));
+      states.add(report.state.at(report.state.group(), report.chosenUpTo, report.storedUpTo));
     }
     for (int at = advances.after(acknowledged); advances.has(at); at = advances.next(at + 1)) {
       Report report = advances.get(at);

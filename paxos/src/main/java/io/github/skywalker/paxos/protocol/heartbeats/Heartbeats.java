@@ -66,10 +66,15 @@ public final class Heartbeats {
       StateCondition condition,
       long storedUpTo) {
 
+    /** Returns this state with 0 as its group and instances, so that many groups can share it. */
+    public GroupProgress withoutNumbers() {
+      return at(0, 0, 0);
+    }
+
     /** Returns this state with other numbers. */
-    public GroupProgress at(long chosen, long stored) {
+    GroupProgress at(int id, long chosen, long stored) {
       return new GroupProgress(
-          group,
+          id,
           chosen,
           participation,
           machines,

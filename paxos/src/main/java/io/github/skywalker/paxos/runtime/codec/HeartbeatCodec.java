@@ -18,7 +18,6 @@ import io.github.skywalker.proto.Heartbeat;
 import io.github.skywalker.proto.MachineVersionMark;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -147,8 +146,6 @@ public final class HeartbeatCodec {
           "a heartbeat with more than " + Heartbeats.MAX_GROUPS + " groups", null);
     }
     List<Heartbeats.GroupProgress> marks = new ArrayList<>(in.getMarksCount());
-    // Most groups have equal versions, and share one report.
-    Map<List<?>, VersionReport> reports = new HashMap<>();
     for (GroupMark mark : in.getMarksList()) {
       marks.add(
           new Heartbeats.GroupProgress(
@@ -163,9 +160,7 @@ public final class HeartbeatCodec {
               mark.getFastFailover(),
               mark.getVersionsCount() == 0 && mark.getTypes() == 0
                   ? VersionReport.NONE
-                  : reports.computeIfAbsent(
-                      List.of(mark.getVersionsList(), mark.getTypes(), mark.getUnchecked()),
-                      _ -> readVersions(mark)),
+                  : readVersions(mark),
               mark.getMachinesStopped(),
               condition(mark),
               mark.getStoredUpTo()));
