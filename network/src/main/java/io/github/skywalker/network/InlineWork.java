@@ -7,6 +7,8 @@ import io.github.skywalker.util.NotInlined;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -83,6 +85,10 @@ final class InlineWork {
 
   // Guarded by `this`.
   private final Queue<Guest> guests = new ArrayDeque<>();
+
+  /** The guests that are offered meanwhile wait here, until all of {@link #guests} have run. */
+  private final List<Guest> offered = new ArrayList<>();
+
   private State state = State.OFF;
   private long visits;
   private boolean standbySleeps;
@@ -149,8 +155,8 @@ final class InlineWork {
 
   private synchronized boolean take(Guest guest) {
     boolean takes = state == State.AT_LOOP || state == State.AT_GUEST;
-    if (takes && !guests.contains(guest)) {
-      guests.add(guest);
+    if (takes && !guests.contains(guest) && !offered.contains(guest)) {
+      offered.add(guest);
     }
     return takes;
   }
@@ -171,7 +177,16 @@ final class InlineWork {
     }
   }
 
+  /**
+   * The last offer of a round comes first. After an {@code Accept} that is the log, whose vote the
+   * master awaits, and not the machine that executes the value before.
+   */
   private synchronized @Nullable Guest nextGuest() {
+    if (guests.isEmpty()) {
+      while (!offered.isEmpty()) {
+        guests.add(offered.removeLast());
+      }
+    }
     return guests.poll();
   }
 
@@ -196,12 +211,12 @@ final class InlineWork {
   }
 
   private synchronized boolean hasGuests() {
-    return !guests.isEmpty();
+    return !guests.isEmpty() || !offered.isEmpty();
   }
 
   /** Leaves the loop for the next guest, and returns it; null if none waits. */
   private synchronized @Nullable Guest leave() {
-    Guest guest = guests.poll();
+    Guest guest = nextGuest();
     if (guest != null) {
       state = State.AT_GUEST;
       runner = null;

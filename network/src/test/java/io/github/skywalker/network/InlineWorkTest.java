@@ -240,6 +240,7 @@ class InlineWorkTest {
     InlineWork work = new InlineWork(() -> {});
     work.start(loop);
     try {
+      offer(work, () -> {}, InlineWorkTest::fail);
       offer(
           work,
           () -> {
@@ -248,11 +249,27 @@ class InlineWorkTest {
             assertTrue(inTime); // Otherwise, the thread also waits for ever for its loop.
           },
           () -> {});
-      offer(work, () -> {}, InlineWorkTest::fail);
       assertFalse(work.runGuest());
     } finally {
       work.end();
     }
+  }
+
+  @Test
+  void theLastOfferRunsFirstButALaterOneOvertakesNoGuest() {
+    List<String> order = new ArrayList<>();
+    InlineWork work = new InlineWork(() -> {});
+    work.start(new FakeLoop());
+    try {
+      offer(work, () -> order.add("machine"), () -> order.add("machine"));
+      offer(work, () -> order.add("vote"), () -> order.add("vote"));
+      var _ = work.runGuest();
+      offer(work, () -> order.add("next vote"), () -> order.add("next vote"));
+      work.wakeGuests();
+    } finally {
+      work.end();
+    }
+    assertEquals(List.of("vote", "machine", "next vote"), order);
   }
 
   private static void fail() {

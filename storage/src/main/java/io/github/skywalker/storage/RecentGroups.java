@@ -3,9 +3,7 @@ package io.github.skywalker.storage;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.util.NotInlined;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -24,7 +22,7 @@ final class RecentGroups {
   /** The maximum number of group ids that a batch stores about other batches. */
   private static final int MAX_GROUPS = 2000;
 
-  private final ArrayDeque<Range> recent = new ArrayDeque<>();
+  private final List<Range> recent = new ArrayList<>();
 
   /** The first batch after the last one whose groups are unknown. */
   private long knownFrom;
@@ -68,9 +66,8 @@ final class RecentGroups {
     long limit = range.begin - Disk.PAGE_BYTES;
     int kept = 0;
     int count = 0;
-    Iterator<Range> newestFirst = recent.descendingIterator();
-    while (newestFirst.hasNext()) {
-      Range each = newestFirst.next();
+    while (kept < recent.size()) {
+      Range each = recent.get(recent.size() - 1 - kept);
       count += each.groups.length;
       if (kept > 0 && (count > MAX_GROUPS || each.begin <= limit - each.bytes)) {
         break;
@@ -83,7 +80,7 @@ final class RecentGroups {
   }
 
   /**
-   * Returns the information that the next batch stores.
+   * Returns the information that the next batch stores. It is valid until the next change.
    *
    * @param segmentFirst the first batch of the segment that is described completely; 0 to describe
    *     only the recent batches
@@ -91,12 +88,12 @@ final class RecentGroups {
    */
   @NotInlined
   List<Range> ranges(long segmentFirst, int[] segmentGroups) {
-    List<Range> all = new ArrayList<>(recent);
-    Range oldest = recent.peekFirst();
     long first = Math.max(segmentFirst, knownFrom);
-    if (segmentFirst > 0 && oldest != null && first < oldest.first) {
-      all.add(0, new Range(first, oldest.first - 1, segmentGroups, 0, 0));
+    if (segmentFirst == 0 || recent.isEmpty() || first >= recent.getFirst().first) {
+      return recent;
     }
+    List<Range> all = new ArrayList<>(recent);
+    all.addFirst(new Range(first, recent.getFirst().first - 1, segmentGroups, 0, 0));
     return all;
   }
 

@@ -72,6 +72,9 @@ import org.jspecify.annotations.Nullable;
 public final class Client implements GroupAccess, AutoCloseable {
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** While the callbacks of a reply take less time, the thread of the connections runs them. */
+  private static final Duration INLINE_LIMIT = Duration.ofNanos(100_000);
+
   private final Duration timeout;
   private final boolean hasTls;
   private final SocketLoop loop;
@@ -92,7 +95,7 @@ public final class Client implements GroupAccess, AutoCloseable {
       loop.close();
       throw failed;
     }
-    this.callbacks = new ThreadLoop("skywalker-client-callbacks", Clock.SYSTEM);
+    this.callbacks = new ThreadLoop("skywalker-client-callbacks", Clock.SYSTEM, INLINE_LIMIT);
     RequestRouter.Limits limits =
         new RequestRouter.Limits(options.maxPendingRequests, options.maxPendingBytes);
     this.destinations =
@@ -245,7 +248,8 @@ public final class Client implements GroupAccess, AutoCloseable {
           .endRequests("the client was closed")
           .thenRunAsync(destinations::close, loop)
           .join();
-      loop.close();
+      // A callback may run on the thread of the loop, which then ends only after this call.
+      var _ = loop.close(callbacks.inLoop() ? 0 : CLOSE_NANOS);
       var _ = callbacks.close(CLOSE_NANOS);
     }
   }

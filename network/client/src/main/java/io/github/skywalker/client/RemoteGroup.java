@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The {@link GroupHandle} of a {@link Client}.
  *
- * <p>Thread: any. No method blocks. One thread of the client runs all callbacks and completes all
- * futures, so these must not wait for other results of the client.
+ * <p>Thread: any. No method blocks. The client runs all callbacks and completes all futures one
+ * after the other, so these must not wait for other results of the client.
  */
 public final class RemoteGroup implements GroupHandle {
   private final GroupHandle routed;

@@ -112,8 +112,9 @@ final class OpenFile implements Disk.DiskFile {
       int count;
       try {
         ByteBuffer part = part(into);
+        int before = into.position();
         count = result(channel.read(part, at));
-        into.position(into.position() + Math.max(0, count));
+        into.position(before + Math.max(0, count));
       } catch (ClosedChannelException closed) {
         throw closed;
       } catch (IOException e) {
@@ -145,17 +146,18 @@ final class OpenFile implements Disk.DiskFile {
     long at = position;
     while (from.hasRemaining()) {
       ByteBuffer part = part(from);
+      int start = from.position();
       int count = result(channelFor(part, at).write(part, at));
-      from.position(from.position() + count);
+      from.position(start + count);
       at += count;
     }
   }
 
-  /** Returns the remaining content of a direct buffer, or the next part of a heap buffer. */
+  /** Returns the buffer itself, or the next part of a large heap buffer. */
   private static ByteBuffer part(ByteBuffer buffer) {
-    int bytes = buffer.remaining();
-    return buffer.slice(
-        buffer.position(), buffer.isDirect() ? bytes : Math.min(bytes, MAX_COPIED_BYTES));
+    return buffer.isDirect() || buffer.remaining() <= MAX_COPIED_BYTES
+        ? buffer
+        : buffer.slice(buffer.position(), MAX_COPIED_BYTES);
   }
 
   private AsynchronousFileChannel channelFor(ByteBuffer from, long position) {
