@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 
 /** Counts durations in a histogram. Each bucket is twice as wide as the one before. Thread: any. */
 public final class DurationCounter {
@@ -15,15 +16,9 @@ public final class DurationCounter {
   /** The number of buckets with a limit. The last of these limits is 16.384 s. */
   private static final int LIMITED = 18;
 
-  private final LongAdder[] buckets = new LongAdder[LIMITED + 1];
+  private final LongAdder[] buckets =
+      Stream.generate(LongAdder::new).limit(LIMITED + 1).toArray(LongAdder[]::new);
   private final LongAdder totalNanos = new LongAdder();
-
-  /** Creates an empty histogram. */
-  public DurationCounter() {
-    for (int i = 0; i < buckets.length; i++) {
-      buckets[i] = new LongAdder();
-    }
-  }
 
   /** Returns the index of the bucket for a duration. */
   public static int bucketOf(long nanos) {

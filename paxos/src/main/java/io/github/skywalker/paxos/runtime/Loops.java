@@ -15,10 +15,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -90,6 +90,9 @@ public final class Loops implements AutoCloseable {
   private final GroupLanes digests;
   private final Lanes.Surroundings surroundings;
 
+  /** The lanes that read captured states: of the checkpoints, the digests and the queries. */
+  private final List<Lanes> captured = new CopyOnWriteArrayList<>();
+
   /** Null until a machine captures a query, which most never do. Guarded by {@code this}. */
   private @Nullable GroupLanes queries;
 
@@ -113,17 +116,18 @@ public final class Loops implements AutoCloseable {
     this.backupPieces = new PacedQueue(slowTasks(), world.clock(), work);
     this.writer = world.inlineLoop(name + "-log", INLINE_LOG_LIMIT);
     this.monitor = world.loop(name + "-monitor");
-    if (shared) {
-      groups.add(network);
-    } else {
-      for (int i = 0; i < options.groupLoops(); i++) {
-        groups.add(world.inlineLoop(name + "-groups-" + i, INLINE_GROUPS_LIMIT));
-      }
+    for (int i = 0; i < options.groupLoops(); i++) {
+      String loopName = name + "-groups-" + i;
+      RunLoop loop = shared ? network : world.inlineLoop(loopName, INLINE_GROUPS_LIMIT);
+      groups.add(loop);
+      logHandoffs.add(new LogHandoff(loop, world.clock(), work));
+      mailboxes.add(new Mailbox(loop, loopName, options.maxIncomingBytes(), options.observer()));
     }
     Lanes.Surroundings node = new Lanes.Surroundings(world.clock(), groups.get(0), world::loop);
     this.surroundings = node;
     this.checkpoints = backgroundLanes(name + "-checkpoints", node);
     this.digests = backgroundLanes(name + "-digests", node);
+    captured.addAll(List.of(checkpoints.all, digests.all));
     this.managed =
         options.managed().isEmpty()
             ? null
@@ -132,26 +136,15 @@ public final class Loops implements AutoCloseable {
                 new Lanes(name + "-catalog", world.loop(name + "-catalog"), MACHINE_LIMITS, node),
                 world.loop(name + "-catalog-files"),
                 backgroundLanes(name + "-group-types", node));
-    for (int i = 0; i < groups.size(); i++) {
-      logHandoffs.add(new LogHandoff(groups.get(i), world.clock(), work));
-      mailboxes.add(
-          new Mailbox(
-              groups.get(i),
-              name + "-groups-" + i,
-              options.maxIncomingBytes(),
-              options.observer()));
-    }
     List<String> roles = new ArrayList<>();
     for (int i = 0; i < options.applyLoops(); i++) {
       roles.add("apply-" + i);
     }
     roles.add("callbacks");
     this.sharedLoops = world.sharedLoops(name, roles);
-    List<? extends TaskLoop> homes = sharedLoops.subList(0, options.applyLoops());
-    for (int i = 0; i < homes.size(); i++) {
-      apply.add(new Lanes(name + "-machines", homes.get(i), MACHINE_LIMITS, node));
+    for (TaskLoop home : sharedLoops.subList(0, options.applyLoops())) {
+      apply.add(new Lanes(name + "-machines", home, MACHINE_LIMITS, node));
     }
-
     this.callbackLoop = sharedLoops.get(options.applyLoops());
     this.callbacks = options.callbackExecutor().map(this::withFallback).orElse(callbackLoop);
   }
@@ -274,12 +267,9 @@ public final class Loops implements AutoCloseable {
     if (queries == null) {
       String name = threadPrefix + "queries";
       queries = new GroupLanes(new Lanes(name, world.loop(name), QUERY_LIMITS, surroundings));
+      captured.add(queries.all);
     }
     return queries.of(group);
-  }
-
-  private synchronized Optional<Lanes> queries() {
-    return Optional.ofNullable(queries).map(started -> started.all);
   }
 
   /** Returns the loop that joins a managed cluster, and places its groups. */
@@ -397,20 +387,15 @@ public final class Loops implements AutoCloseable {
       all.add(network);
     }
     apply.forEach(lanes -> all.addAll(lanes.loops()));
-    all.add(writer);
-    all.add(monitor);
-    all.addAll(checkpoints.all.loops());
-    all.addAll(digests.all.loops());
-    queries().ifPresent(lanes -> all.addAll(lanes.loops()));
+    all.addAll(List.of(writer, monitor));
+    captured.forEach(lanes -> all.addAll(lanes.loops()));
     if (managed != null) {
       all.add(managed.management);
       all.addAll(managed.catalog.loops());
       all.add(managed.catalogFiles);
       all.addAll(managed.groupTypes.all.loops());
     }
-    all.add(background);
-    all.add(slowTasks);
-    all.add(callbackLoop);
+    all.addAll(List.of(background, slowTasks, callbackLoop));
     return all;
   }
 
@@ -434,9 +419,7 @@ public final class Loops implements AutoCloseable {
       }
     }
     // A machine is closed only after its snapshots and digests, which may wait behind another's.
-    checkpoints.all.passBlocked(nanos);
-    digests.all.passBlocked(nanos);
-    queries().ifPresent(lanes -> lanes.passBlocked(nanos));
+    captured.forEach(lanes -> lanes.passBlocked(nanos));
   }
 
   /** Like {@link World#await}, but an interrupt does not end the wait, and stays set. */
@@ -461,9 +444,7 @@ public final class Loops implements AutoCloseable {
   private List<TaskLoop> prepareToClose() {
     work.end();
     apply.forEach(Lanes::prepareToClose);
-    checkpoints.all.prepareToClose();
-    digests.all.prepareToClose();
-    queries().ifPresent(Lanes::prepareToClose);
+    captured.forEach(Lanes::prepareToClose);
     if (managed != null) {
       managed.groupTypes.all.prepareToClose();
     }
@@ -493,8 +474,9 @@ public final class Loops implements AutoCloseable {
     List<TaskLoop> writers = all();
     apply.forEach(lanes -> writers.removeAll(lanes.loops()));
     writers.remove(callbackLoop);
-    writers.removeAll(digests.all.loops());
-    queries().ifPresent(lanes -> writers.removeAll(lanes.loops()));
+    captured.stream()
+        .filter(lanes -> lanes != checkpoints.all)
+        .forEach(lanes -> writers.removeAll(lanes.loops()));
     return close(writers, 0);
   }
 

@@ -27,6 +27,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,41 +75,22 @@ public final class NodeStorage implements Closeable {
     this.store = store;
     this.copies = copies;
     this.boot = (int) directory.bootCount();
-    this.results =
-        new SpillStore(
-            options.maxResultBytes(), spillFiles("waiting-results", options, background));
-    this.messages =
-        new SpillStore(
-            options.maxBacklogBytes(), spillFiles("waiting-messages", options, background));
-    this.requestIds =
-        onDisk
-            ? new PageFile(disk, dataDirectory, "request-ids", options.diskReserveBytes())
-            : null;
+    long reserve = options.diskReserveBytes();
+    Function<String, @Nullable SpillFiles> spillFiles =
+        name ->
+            onDisk ? new SpillFiles(disk, dataDirectory.resolve(name), reserve, background) : null;
+    this.results = new SpillStore(options.maxResultBytes(), spillFiles.apply("waiting-results"));
+    this.messages = new SpillStore(options.maxBacklogBytes(), spillFiles.apply("waiting-messages"));
+    this.requestIds = onDisk ? new PageFile(disk, dataDirectory, "request-ids", reserve) : null;
     Clock clock = world.clock();
     Executor later =
         sync -> background.at(clock.nanos() + OUTPUT_SYNC_NANOS, () -> slowTasks.execute(sync));
     this.recentOutputs =
-        onDisk
-            ? new RecentRecords(
-                disk, dataDirectory, "recent-outputs", options.diskReserveBytes(), later)
-            : null;
+        onDisk ? new RecentRecords(disk, dataDirectory, "recent-outputs", reserve, later) : null;
+    Path past = dataDirectory.resolve("history");
+    long bytes = options.maxHistoryBytes();
     this.history =
-        onDisk
-            ? new HistoryFiles(
-                disk,
-                dataDirectory.resolve("history"),
-                options.maxHistoryBytes(),
-                options.diskReserveBytes(),
-                clock,
-                background,
-                slowTasks)
-            : null;
-  }
-
-  private @Nullable SpillFiles spillFiles(String name, NodeOptions options, RunLoop background) {
-    return onDisk
-        ? new SpillFiles(disk, dataDirectory.resolve(name), options.diskReserveBytes(), background)
-        : null;
+        onDisk ? new HistoryFiles(disk, past, bytes, reserve, clock, background, slowTasks) : null;
   }
 
   /** Opens the data directory and reads the log, or creates both. */
@@ -116,15 +98,11 @@ public final class NodeStorage implements Closeable {
       NodeOptions options, World world, RunLoop background, Executor slowTasks, Labels labels)
       throws IOException {
     if (options.storage() == NodeOptions.Storage.MEMORY) {
-      return new NodeStorage(
-          options,
-          world,
+      NodeDirectory none =
           NodeDirectory.inMemory(
-              options.clusterName(), options.self().nodeId(), world.freshDataId()),
-          new MemoryLogStore(),
-          null,
-          background,
-          slowTasks);
+              options.clusterName(), options.self().nodeId(), world.freshDataId());
+      return new NodeStorage(
+          options, world, none, new MemoryLogStore(), null, background, slowTasks);
     }
     NodeDirectory directory =
         NodeDirectory.open(

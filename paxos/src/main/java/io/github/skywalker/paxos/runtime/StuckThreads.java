@@ -21,7 +21,12 @@ public final class StuckThreads {
    * @param prefix the prefix of the names of the node's threads
    */
   public static boolean isExiting(String prefix) {
-    return isJvmExiting() && hasCalledExit(prefix);
+    return isJvmExiting()
+        && running(prefix).stream()
+            .flatMap(thread -> Arrays.stream(thread.getStackTrace()))
+            .anyMatch(frame ->
+                frame.getClassName().equals("java.lang.Runtime")
+                    && frame.getMethodName().equals("exit"));
   }
 
   private static boolean isJvmExiting() {
@@ -31,15 +36,6 @@ public final class StuckThreads {
     } catch (IllegalStateException exiting) {
       return true;
     }
-  }
-
-  private static boolean hasCalledExit(String prefix) {
-    return Thread.getAllStackTraces().entrySet().stream()
-        .filter(entry -> entry.getKey().getName().startsWith(prefix))
-        .flatMap(entry -> Arrays.stream(entry.getValue()))
-        .anyMatch(frame ->
-            frame.getClassName().equals("java.lang.Runtime")
-                && frame.getMethodName().equals("exit"));
   }
 
   /**

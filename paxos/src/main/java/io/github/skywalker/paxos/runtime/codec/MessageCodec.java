@@ -6,7 +6,6 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
-import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.protocol.core.Message;
@@ -67,9 +66,88 @@ public final class MessageCodec {
 
   /** Encodes a message of a group. */
   public static Envelope write(int group, Message message) {
-    Writer writer = new Writer(Envelope.newBuilder().setGroup(group));
-    message.to(writer, 0);
-    return writer.envelope.build();
+    Envelope.Builder out = Envelope.newBuilder().setGroup(group);
+    switch (message) {
+      case Message.Canvass m ->
+          out.setCanvass(Canvass.newBuilder().setBallot(write(m.ballot())).setFirst(m.first()));
+      case Message.Favour m ->
+          out.setFavour(
+              Favour.newBuilder().setBallot(write(m.ballot())).setChosenUpTo(m.chosenUpTo()));
+      case Message.Prepare m ->
+          out.setPrepare(
+              Prepare.newBuilder()
+                  .setBallot(write(m.ballot()))
+                  .setFirst(m.first())
+                  .setFrom(m.from()));
+      case Message.Promise m -> out.setPromise(write(m));
+      case Message.Reject m ->
+          out.setReject(
+              Reject.newBuilder().setBallot(write(m.ballot())).setPromised(write(m.promised())));
+      case Message.Leased m ->
+          out.setLeased(
+              Leased.newBuilder().setBallot(write(m.ballot())).setLeftNanos(m.leftNanos()));
+      case Message.Behind m ->
+          out.setBehind(
+              Behind.newBuilder().setBallot(write(m.ballot())).setChosenUpTo(m.chosenUpTo()));
+      case Message.Untaught m ->
+          out.setUntaught(
+              Untaught.newBuilder().setBallot(write(m.ballot())).setChosenUpTo(m.chosenUpTo()));
+      case Message.Accept m ->
+          out.setAccept(
+              Accept.newBuilder()
+                  .setBallot(write(m.ballot()))
+                  .setInstance(m.instance())
+                  .setValue(write(m.value()))
+                  .setUpTo(m.upTo())
+                  .setLearners(m.learners()));
+      case Message.Accepted m ->
+          out.setAccepted(
+              Accepted.newBuilder()
+                  .setBallot(write(m.ballot()))
+                  .setInstance(m.instance())
+                  .setStamp(write(m.stamp())));
+      case Message.Chosen m ->
+          out.setChosen(Chosen.newBuilder().setBallot(write(m.ballot())).setUpTo(m.upTo()));
+      case Message.Voted m ->
+          out.setVoted(Voted.newBuilder().setBallot(write(m.ballot())).setUpTo(m.upTo()));
+      case Message.Learn m -> out.setLearn(Learn.newBuilder().setFrom(m.from()));
+      case Message.Learned m -> out.setLearned(write(m));
+      case Message.Forward m ->
+          out.setForward(Forward.newBuilder().setEntries(write(Value.batch(m.entries()))));
+      case Message.Change m ->
+          out.setChange(
+              Change.newBuilder()
+                  .setBallot(write(m.ballot()))
+                  .setId(m.id())
+                  .setValue(write(m.value()))
+                  .setForce(m.force()));
+      case Message.ChangeRefused m ->
+          out.setChangeRefused(
+              ChangeRefused.newBuilder()
+                  .setBallot(write(m.ballot()))
+                  .setId(m.id())
+                  .setRefusal(
+                      m.status() == Status.CONFLICT ? Refusal.CONFLICT : Refusal.NOT_CAUGHT_UP)
+                  .setDetail(m.detail()));
+      case Message.Confirm m ->
+          out.setConfirm(Confirm.newBuilder().setBallot(write(m.ballot())).setTicket(m.ticket()));
+      case Message.Confirmed m ->
+          out.setConfirmed(
+              Confirmed.newBuilder()
+                  .setBallot(write(m.ballot()))
+                  .setTicket(m.ticket())
+                  .setStamp(write(m.stamp())));
+      case Message.Release m -> out.setRelease(Release.newBuilder().setBallot(write(m.ballot())));
+      case Message.Released m ->
+          out.setReleased(Released.newBuilder().setBallot(write(m.ballot())));
+      case Message.Read m -> out.setRead(Read.newBuilder().setId(m.id()).setMajority(m.majority()));
+      case Message.Leads m ->
+          out.setLeads(
+              Leads.newBuilder().setBallot(write(m.ballot())).setId(m.id()).setIndex(m.index()));
+      case Message.ReadAt m -> out.setReadAt(ReadAt.newBuilder().setId(m.id()).setIndex(m.index()));
+      case Message.Succeed m -> out.setSucceed(Succeed.newBuilder().setBallot(write(m.ballot())));
+    }
+    return out.build();
   }
 
   private static io.github.skywalker.proto.Ballot write(Ballot ballot) {
@@ -104,209 +182,36 @@ public final class MessageCodec {
         .build();
   }
 
-  /** Sets the field of the envelope for each kind of message. */
-  private record Writer(Envelope.Builder envelope) implements Message.Handler {
-
-    @Override
-    public void canvass(int from, Message.Canvass message) {
-      envelope.setCanvass(
-          Canvass.newBuilder().setBallot(write(message.ballot())).setFirst(message.first()));
-    }
-
-    @Override
-    public void favour(int from, Message.Favour message) {
-      envelope.setFavour(
-          Favour.newBuilder()
-              .setBallot(write(message.ballot()))
-              .setChosenUpTo(message.chosenUpTo()));
-    }
-
-    @Override
-    public void prepare(int from, Message.Prepare message) {
-      envelope.setPrepare(
-          Prepare.newBuilder()
-              .setBallot(write(message.ballot()))
-              .setFirst(message.first())
-              .setFrom(message.from()));
-    }
-
-    @Override
-    public void promise(int from, Message.Promise message) {
-      var out =
-          Promise.newBuilder()
-              .setBallot(write(message.ballot()))
-              .setFirst(message.first())
-              .setFrom(message.from())
-              .setNext(message.next())
-              .setWaitNanos(message.waitNanos())
-              .setStamp(write(message.stamp()));
-      for (Message.Report report : message.reports()) {
-        var each =
-            Report.newBuilder().setInstance(report.instance()).setValue(write(report.value()));
-        if (report.accepted() != null) {
-          each.setAccepted(write(report.accepted()));
-        }
-        out.addReports(each);
+  private static Promise.Builder write(Message.Promise message) {
+    var out =
+        Promise.newBuilder()
+            .setBallot(write(message.ballot()))
+            .setFirst(message.first())
+            .setFrom(message.from())
+            .setNext(message.next())
+            .setWaitNanos(message.waitNanos())
+            .setStamp(write(message.stamp()));
+    for (Message.Report report : message.reports()) {
+      var each = Report.newBuilder().setInstance(report.instance()).setValue(write(report.value()));
+      if (report.accepted() != null) {
+        each.setAccepted(write(report.accepted()));
       }
-      envelope.setPromise(out);
+      out.addReports(each);
     }
+    return out;
+  }
 
-    @Override
-    public void reject(int from, Message.Reject message) {
-      envelope.setReject(
-          Reject.newBuilder()
-              .setBallot(write(message.ballot()))
-              .setPromised(write(message.promised())));
+  private static Learned.Builder write(Message.Learned message) {
+    var out =
+        Learned.newBuilder()
+            .setFirst(message.first())
+            .setChosenUpTo(message.chosenUpTo())
+            .setOutvotes(message.outvotes());
+    message.values().forEach(value -> out.addValues(write(value)));
+    if (message.founding() != null) {
+      out.setFounding(write(message.founding()));
     }
-
-    @Override
-    public void leased(int from, Message.Leased message) {
-      envelope.setLeased(
-          Leased.newBuilder().setBallot(write(message.ballot())).setLeftNanos(message.leftNanos()));
-    }
-
-    @Override
-    public void behind(int from, Message.Behind message) {
-      envelope.setBehind(
-          Behind.newBuilder()
-              .setBallot(write(message.ballot()))
-              .setChosenUpTo(message.chosenUpTo()));
-    }
-
-    @Override
-    public void untaught(int from, Message.Untaught message) {
-      envelope.setUntaught(
-          Untaught.newBuilder()
-              .setBallot(write(message.ballot()))
-              .setChosenUpTo(message.chosenUpTo()));
-    }
-
-    @Override
-    public void accept(int from, Message.Accept message) {
-      envelope.setAccept(
-          Accept.newBuilder()
-              .setBallot(write(message.ballot()))
-              .setInstance(message.instance())
-              .setValue(write(message.value()))
-              .setUpTo(message.upTo())
-              .setLearners(message.learners()));
-    }
-
-    @Override
-    public void accepted(int from, Message.Accepted message) {
-      envelope.setAccepted(
-          Accepted.newBuilder()
-              .setBallot(write(message.ballot()))
-              .setInstance(message.instance())
-              .setStamp(write(message.stamp())));
-    }
-
-    @Override
-    public void chosen(int from, Message.Chosen message) {
-      envelope.setChosen(
-          Chosen.newBuilder().setBallot(write(message.ballot())).setUpTo(message.upTo()));
-    }
-
-    @Override
-    public void voted(int from, Message.Voted message) {
-      envelope.setVoted(
-          Voted.newBuilder().setBallot(write(message.ballot())).setUpTo(message.upTo()));
-    }
-
-    @Override
-    public void learn(int from, Message.Learn message) {
-      envelope.setLearn(Learn.newBuilder().setFrom(message.from()));
-    }
-
-    @Override
-    public void learned(int from, Message.Learned message) {
-      var out =
-          Learned.newBuilder()
-              .setFirst(message.first())
-              .setChosenUpTo(message.chosenUpTo())
-              .setOutvotes(message.outvotes());
-      message.values().forEach(value -> out.addValues(write(value)));
-      if (message.founding() != null) {
-        out.setFounding(write(message.founding()));
-      }
-      envelope.setLearned(out);
-    }
-
-    @Override
-    public void forward(int from, Message.Forward message) {
-      envelope.setForward(Forward.newBuilder().setEntries(write(Value.batch(message.entries()))));
-    }
-
-    @Override
-    public void change(int from, Message.Change message) {
-      envelope.setChange(
-          Change.newBuilder()
-              .setBallot(write(message.ballot()))
-              .setId(message.id())
-              .setValue(write(message.value()))
-              .setForce(message.force()));
-    }
-
-    @Override
-    public void changeRefused(int from, Message.ChangeRefused message) {
-      Refusal refusal =
-          message.status() == Status.CONFLICT ? Refusal.CONFLICT : Refusal.NOT_CAUGHT_UP;
-      envelope.setChangeRefused(
-          ChangeRefused.newBuilder()
-              .setBallot(write(message.ballot()))
-              .setId(message.id())
-              .setRefusal(refusal)
-              .setDetail(message.detail()));
-    }
-
-    @Override
-    public void confirm(int from, Message.Confirm message) {
-      envelope.setConfirm(
-          Confirm.newBuilder().setBallot(write(message.ballot())).setTicket(message.ticket()));
-    }
-
-    @Override
-    public void confirmed(int from, Message.Confirmed message) {
-      envelope.setConfirmed(
-          Confirmed.newBuilder()
-              .setBallot(write(message.ballot()))
-              .setTicket(message.ticket())
-              .setStamp(write(message.stamp())));
-    }
-
-    @Override
-    public void release(int from, Message.Release message) {
-      envelope.setRelease(Release.newBuilder().setBallot(write(message.ballot())));
-    }
-
-    @Override
-    public void released(int from, Message.Released message) {
-      envelope.setReleased(Released.newBuilder().setBallot(write(message.ballot())));
-    }
-
-    @Override
-    public void read(int from, Message.Read message) {
-      envelope.setRead(Read.newBuilder().setId(message.id()).setMajority(message.majority()));
-    }
-
-    @Override
-    public void leads(int from, Message.Leads message) {
-      envelope.setLeads(
-          Leads.newBuilder()
-              .setBallot(write(message.ballot()))
-              .setId(message.id())
-              .setIndex(message.index()));
-    }
-
-    @Override
-    public void readAt(int from, Message.ReadAt message) {
-      envelope.setReadAt(ReadAt.newBuilder().setId(message.id()).setIndex(message.index()));
-    }
-
-    @Override
-    public void succeed(int from, Message.Succeed message) {
-      envelope.setSucceed(Succeed.newBuilder().setBallot(write(message.ballot())));
-    }
+    return out;
   }
 
   /* Decoding. */
@@ -357,7 +262,7 @@ public final class MessageCodec {
         case VOTED -> new Message.Voted(read(in.getVoted().getBallot()), in.getVoted().getUpTo());
         case LEARN -> new Message.Learn(in.getLearn().getFrom());
         case LEARNED -> read(in.getLearned());
-        case FORWARD -> new Message.Forward(entries(in.getForward().getEntries()));
+        case FORWARD -> new Message.Forward(read(in.getForward().getEntries()).entries());
         case CHANGE ->
             new Message.Change(
                 read(in.getChange().getBallot()),
@@ -428,10 +333,6 @@ public final class MessageCodec {
     return Value.decode(BackingArray.of(in));
   }
 
-  private static List<Entry> entries(ByteString in) throws MalformedValueException {
-    return read(in).entries();
-  }
-
   private static Message read(Promise in) throws MalformedValueException {
     List<Message.Report> reports = new ArrayList<>(in.getReportsCount());
     for (Report report : in.getReportsList()) {
@@ -465,11 +366,10 @@ public final class MessageCodec {
   }
 
   private static Membership read(Founding in) {
-    List<Member> members = new ArrayList<>();
-    for (io.github.skywalker.proto.Member member : in.getMembersList()) {
-      members.add(new Member(member.getNode(), member.getHost(), member.getPort()));
-    }
-    return Membership.founding(members);
+    return Membership.founding(
+        in.getMembersList().stream()
+            .map(each -> new Member(each.getNode(), each.getHost(), each.getPort()))
+            .toList());
   }
 
   private static @Nullable Message read(ChangeRefused in) {
