@@ -16,12 +16,14 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.Client;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,6 +105,32 @@ final class CallbackWaitTest {
       assertEquals(done.get(), inCallback(own, done::join).get(30, SECONDS));
       assertEquals(
           Status.OK, inCallback(remote, () -> own.propose(VALUE).get().status()).get(30, SECONDS));
+    }
+  }
+
+  @Test
+  @SuppressWarnings("try") // The callback closes the client.
+  void aCallbackOnTheThreadOfTheConnectionsCannotWaitButCanCloseItsClient() throws Exception {
+    try (ManagedCluster cluster = new ManagedCluster(directory, 1).startFirst(1);
+        Client client = Client.connect(cluster.address(0))) {
+      var _ = cluster.node(0).group("a").create(TYPE, 1).get();
+      GroupHandle group = client.group("a");
+      Callable<@Nullable Thread> closeIfInline =
+          () -> {
+            if (!Thread.currentThread().getName().equals("skywalker-client")) {
+              return null;
+            }
+            assertThrows(IllegalStateException.class, () -> group.propose(VALUE).join());
+            client.close();
+            return Thread.currentThread();
+          };
+
+      Object inline = null;
+      while (inline == null) { // The client first measures that its callbacks are short.
+        inline = inCallback(group, closeIfInline).get(30, SECONDS);
+      }
+
+      assertTrue(((Thread) inline).join(Duration.ofSeconds(30)));
     }
   }
 
