@@ -43,8 +43,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The memory, threads and open files that the databases of an engine share, and the options of
- * RocksDB that follow from them. One block cache also accounts for all indexes, filters and write
- * buffers. Thread: any.
+ * RocksDB that follow from them. A quarter of the memory is the {@link RowCache}. The rest is one
+ * block cache, which also accounts for all indexes, filters and write buffers. Thread: any.
  */
 final class Budget {
   private static final Logger log = LoggerFactory.getLogger(Budget.class);
@@ -108,6 +108,7 @@ final class Budget {
   final OpenDatabases places;
   final RowChecks rowChecks = new RowChecks(this::isShortOfSpace);
   final CommitBudget commits;
+  final RowCache rows;
   final BackgroundRate background;
 
   /** It has two threads, because a commit can wait for the check of the space. */
@@ -144,7 +145,8 @@ final class Budget {
     this.openFiles = openFiles;
     this.places =
         new OpenDatabases(Ints.saturatedCast(memoryBytes / BYTES_PER_DATABASE), openFiles);
-    this.cache = new LRUCache(memoryBytes, 2, false, 0.5);
+    this.rows = new RowCache(memoryBytes / 4);
+    this.cache = new LRUCache(memoryBytes - memoryBytes / 4, 2, false, 0.5);
     // It must not stall writes: with several databases, a stall can last forever.
     this.buffers = new WriteBufferManager(memoryBytes / 2, cache, false);
     this.bufferLimit = maxBufferBytes();
@@ -382,5 +384,6 @@ final class Budget {
     buffers.close();
     filter.close();
     cache.close();
+    rows.close();
   }
 }

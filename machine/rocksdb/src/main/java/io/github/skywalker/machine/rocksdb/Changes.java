@@ -38,7 +38,11 @@ final class Changes {
   }
 
   /** It is comparable, so that a HashMap stays fast when hash codes collide. */
-  private record Key(byte[] bytes) implements Comparable<Key> {
+  private record Key(byte[] bytes, int hash) implements Comparable<Key> {
+    Key(byte[] bytes) {
+      this(bytes, Keys.hash(bytes));
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof Key key && Arrays.equals(bytes, key.bytes);
@@ -46,7 +50,7 @@ final class Changes {
 
     @Override
     public int hashCode() {
-      return Arrays.hashCode(bytes);
+      return hash;
     }
 
     @Override
@@ -63,15 +67,21 @@ final class Changes {
 
   private final List<Change> unsorted = new ArrayList<>();
   private long bytes;
-  private long deletions;
+  private boolean hasDeletions;
+  private boolean slowsRanges;
 
   boolean hasDeletions() {
-    return deletions > 0;
+    return hasDeletions;
   }
 
-  /** Returns whether ranges are read, and each read may step over many deleted records. */
+  /** Returns whether the read of a range has stepped over many deleted records. */
   boolean slowsRanges() {
-    return deletions > TOLERATED_DELETIONS && !sorted.isEmpty();
+    return slowsRanges;
+  }
+
+  /** Notes the number of deleted records that one read has stepped over. */
+  void onSkipped(int deletions) {
+    slowsRanges |= deletions > TOLERATED_DELETIONS;
   }
 
   long bytes() {
@@ -89,7 +99,7 @@ final class Changes {
     }
     bytes += (value == null ? 0 : value.length) - (change.value == null ? 0L : change.value.length);
     change.value = value;
-    deletions += value == null ? 1 : 0;
+    hasDeletions |= value == null;
   }
 
   void deleteRange(byte[] from, byte[] to) {
@@ -98,12 +108,12 @@ final class Changes {
     covered.clear();
     ranges.add(new Range(from, to));
     bytes += RANGE_BYTES;
-    deletions++;
+    hasDeletions = true;
   }
 
   /** Returns the change of a record; null if it is unchanged. */
   @Nullable Change find(byte[] key) {
-    Change change = byKey.get(new Key(key));
+    Change change = byKey.isEmpty() ? null : byKey.get(new Key(key));
     return change == null && rangeOf(key) != null ? new Change(key) : change;
   }
 
@@ -140,6 +150,9 @@ final class Changes {
   Collection<Change> between(Span span) {
     unsorted.forEach(change -> sorted.put(change.key, change));
     unsorted.clear();
+    if (sorted.isEmpty()) {
+      return sorted.values();
+    }
     NavigableMap<byte[], Change> part = sorted.subMap(span.from(), true, span.to(), false);
     return (span.isDescending() ? part.descendingMap() : part).values();
   }

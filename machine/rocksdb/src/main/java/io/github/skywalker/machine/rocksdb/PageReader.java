@@ -45,10 +45,12 @@ record PageReader(Span span, int limit, Changes changes) {
     byte[] stored = nextKey(disk);
     Changes.Change changed = newer.hasNext() ? newer.next() : null;
     long bytes = 0;
+    int skipped = 0;
     while (stored != null || changed != null) {
       int order = stored == null ? 1 : changed == null ? -1 : span.compare(stored, changed.key);
       byte[] key = order < 0 ? requireNonNull(stored) : requireNonNull(changed).key;
       byte[] value = order < 0 ? disk.value() : requireNonNull(changed).value;
+      skipped += value == null ? 1 : 0;
       if (value != null && !RocksFiles.isReserved(key)) {
         page.add(new Row(key, value));
         bytes += key.length + value.length;
@@ -64,6 +66,7 @@ record PageReader(Span span, int limit, Changes changes) {
         changed = newer.hasNext() ? newer.next() : null;
       }
     }
+    changes.onSkipped(skipped);
     return page;
   }
 

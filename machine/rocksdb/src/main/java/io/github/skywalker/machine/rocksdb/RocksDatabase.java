@@ -11,8 +11,6 @@ import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -55,8 +53,6 @@ public final class RocksDatabase implements AutoCloseable {
 
   private static final int SINGLE_DELETION_BYTES = 256 << 10;
 
-  private static final int MISSING_KEYS = 4;
-
   private static final String FILES_ARE_KEPT = "its files are kept, and it must be opened again";
 
   private final DatabaseFiles files;
@@ -65,7 +61,7 @@ public final class RocksDatabase implements AutoCloseable {
   private final Executor writers;
 
   private Changes pending = new Changes();
-  private QueueHeads heads = new QueueHeads();
+  private QueueHeads heads = new QueueHeads(true);
 
   /** The changes that another thread is writing. */
   private volatile @Nullable Changes unwritten;
@@ -76,11 +72,10 @@ public final class RocksDatabase implements AutoCloseable {
   /** Completes after that, when the steps of {@link #afterCommit} have run too. */
   private CompletableFuture<?> writing = lastWrite;
 
-  /**
-   * The last used keys that RocksDB lacks, in the order of their use. A machine asks for the same
-   * few in each instance, such as that of its first timer.
-   */
-  private final List<byte[]> missingKeys = new ArrayList<>(0);
+  private final RowCache cache;
+
+  /** The owner of the records in the cache. They include the changes that are not committed. */
+  private long cacheOwner;
 
   private long committedInstance;
   private boolean isIncomplete;
@@ -97,6 +92,8 @@ public final class RocksDatabase implements AutoCloseable {
     this.files = files;
     this.handle = handle;
     this.writers = files.budget.writers;
+    this.cache = files.budget.rows;
+    this.cacheOwner = cache.newOwner();
     this.committedInstance = handle.storedInstance();
     try {
       this.volume = files.volume();
@@ -146,7 +143,17 @@ public final class RocksDatabase implements AutoCloseable {
   /* Records. */
 
   /** Returns the value of a key; null if it has none. */
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   public byte @Nullable [] get(byte[] key) {
+    byte[] value = isUsable() ? cache.get(cacheOwner, key) : RowCache.UNKNOWN;
+    if (value == RowCache.UNKNOWN) {
+      value = read(key);
+      cache.put(cacheOwner, key, value);
+    }
+    return value;
+  }
+
+  private byte @Nullable [] read(byte[] key) {
     Changes older = unwritten;
     Changes.Change change = pending.find(key);
     if (change == null && older != null) {
@@ -156,23 +163,11 @@ public final class RocksDatabase implements AutoCloseable {
       return change == null ? null : change.value;
     }
     requireUsable();
-    if (handle.isBlank()) {
-      return null;
-    }
-    int missing = indexOfMissing(key);
-    if (missing >= 0) {
-      missingKeys.add(missingKeys.remove(missing));
+    if (handle.isBlank() || heads.lacks(key)) {
       return null;
     }
     try {
-      byte[] value = handle.<byte @Nullable []>use(db -> db.reader.get(key, null, true));
-      if (value == null) {
-        missingKeys.add(key.clone());
-        if (missingKeys.size() > MISSING_KEYS) {
-          missingKeys.removeFirst();
-        }
-      }
-      return value;
+      return handle.<byte @Nullable []>use(db -> db.reader.get(key, null, true));
     } catch (IOException error) {
       throw fail(error);
     }
@@ -187,11 +182,12 @@ public final class RocksDatabase implements AutoCloseable {
   }
 
   List<Row> page(Span span, int limit) {
-    await(lastWrite);
-    return limit <= 0 ? List.of() : heads.read(span, rest -> read(rest, limit));
+    requireUsable();
+    return limit <= 0 ? List.of() : heads.read(span, limit, this::read);
   }
 
   private List<Row> read(Span span, int limit) {
+    await(lastWrite);
     try {
       return handle.use(db -> db.reader.page(span, limit, pending, null));
     } catch (IOException error) {
@@ -215,20 +211,9 @@ public final class RocksDatabase implements AutoCloseable {
     if (value == null) {
       heads.onDelete(key);
     } else {
-      heads.onPut(key);
+      heads.onPut(key, value);
     }
-    int missing = indexOfMissing(key);
-    if (missing >= 0) {
-      missingKeys.remove(missing);
-    }
-  }
-
-  private int indexOfMissing(byte[] key) {
-    int index = missingKeys.size() - 1;
-    while (index >= 0 && !Arrays.equals(key, missingKeys.get(index))) {
-      index--;
-    }
-    return index;
+    cache.put(cacheOwner, key, value);
   }
 
   /**
@@ -242,6 +227,8 @@ public final class RocksDatabase implements AutoCloseable {
         || first.stream().mapToLong(row -> (long) row.key().length + row.value().length).sum()
             > SINGLE_DELETION_BYTES) {
       pending.deleteRange(from, to);
+      heads.dropRecords();
+      cacheOwner = cache.newOwner();
       return Optional.empty();
     }
     first.forEach(row -> delete(row.key()));
@@ -267,7 +254,7 @@ public final class RocksDatabase implements AutoCloseable {
 
   /** Returns an estimate of the heap that the changes since the last commit take. */
   public long pendingBytes() {
-    return pending.bytes();
+    return pending.bytes() + heads.bytes();
   }
 
   /** Returns whether pages need a commit, after which {@link Tombstones} bounds their cost. */
@@ -278,7 +265,8 @@ public final class RocksDatabase implements AutoCloseable {
   /** Frees the heap of changes that will never be committed. */
   void dropPending() {
     pending = new Changes();
-    heads = new QueueHeads();
+    heads = new QueueHeads(true);
+    cacheOwner = cache.newOwner();
   }
 
   /**
@@ -336,6 +324,7 @@ public final class RocksDatabase implements AutoCloseable {
     hasWrittenEarly &= !completes;
     unwritten = changes;
     pending = new Changes();
+    heads.dropRecords(); // An idle database keeps none.
     committedInstance = instance;
     isIncomplete = instance == 0;
     return () -> {

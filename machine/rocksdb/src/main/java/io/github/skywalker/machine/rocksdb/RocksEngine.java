@@ -177,9 +177,9 @@ public final class RocksEngine implements AutoCloseable {
     private Builder() {}
 
     /**
-     * Sets the memory for the block cache, indexes and write buffers of all databases, outside of
-     * the heap. Changes that wait for a commit also take an eighth of this amount on the heap, up
-     * to 16 MiB. At least 16 MiB. Default: 128 MiB.
+     * Sets the memory for the caches of rows and blocks, the indexes and write buffers of all
+     * databases, outside of the heap. Changes that wait for a commit also take an eighth of this
+     * amount on the heap, up to 16 MiB. At least 16 MiB. Default: 128 MiB.
      */
     public Builder memoryBytes(long bytes) {
       checkArgument(

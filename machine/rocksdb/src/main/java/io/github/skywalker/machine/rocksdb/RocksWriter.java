@@ -1,5 +1,6 @@
 package io.github.skywalker.machine.rocksdb;
 
+import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import io.github.skywalker.machine.rocksdb.RocksFailure.Kind;
 import java.io.IOException;
@@ -68,7 +69,7 @@ final class RocksWriter {
       delay.awaitTurn();
     }
     long begunAt = System.nanoTime();
-    try (WriteBatch batch = new WriteBatch()) {
+    try (WriteBatch batch = new WriteBatch(Ints.saturatedCast(changes.bytes()))) {
       changes.addTo(batch);
       batch.put(RocksFiles.APPLIED, Longs.toByteArray(instance));
       repeat(() -> db.write(WRITES, batch), OnFullDisk.WAIT);

@@ -10,7 +10,7 @@ record Span(byte[] from, byte[] to, boolean isDescending) {
   }
 
   boolean contains(byte[] key) {
-    return !Keys.isBefore(key, from) && Keys.isBefore(key, to);
+    return Keys.isBefore(key, to) && !Keys.isBefore(key, from);
   }
 
   /** Compares two keys in the order of reading. */
@@ -29,6 +29,31 @@ record Span(byte[] from, byte[] to, boolean isDescending) {
       return this;
     }
     return isDescending ? new Span(rest.to, to, true) : new Span(from, rest.from, false);
+  }
+
+  /** Returns the empty part with which this span begins. */
+  Span start() {
+    return isDescending ? new Span(to, to, true) : new Span(from, from, false);
+  }
+
+  /** Returns the keys from the start of this span to a key, which is excluded. */
+  Span upTo(byte[] key) {
+    return isDescending ? new Span(Keys.after(key), to, true) : new Span(from, key, false);
+  }
+
+  /** Like {@link #upTo}, but with the key. */
+  Span through(byte[] key) {
+    return isDescending ? new Span(key, to, true) : new Span(from, Keys.after(key), false);
+  }
+
+  /** Returns the keys from the start of this span to the end of another one. */
+  Span upToEndOf(Span other) {
+    return isDescending ? new Span(other.from, to, true) : new Span(from, other.to, false);
+  }
+
+  /** Returns whether a key is the first one that is read after this span. */
+  boolean endsAt(byte[] key) {
+    return isDescending ? Arrays.equals(from, Keys.after(key)) : Arrays.equals(to, key);
   }
 
   /** Returns the part that remains when all keys are read. */

@@ -4,12 +4,11 @@ import static com.google.common.base.Preconditions.checkState;
 
 import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,12 +66,12 @@ final class Transaction implements KeyValueStore {
     requireOpen();
     RangeRows rows = new RangeRows(limit);
     if (heads == null && changes.hasDeletions()) {
-      heads = new QueueHeads();
+      heads = new QueueHeads(false);
     }
     if (heads == null || limit == 0) {
       var _ = collect(span, rows);
     } else {
-      var _ = heads.read(span, rest -> collect(rest, rows));
+      var _ = heads.read(span, 1, (rest, _) -> collect(rest, rows));
     }
     return rows.all();
   }
@@ -104,22 +103,26 @@ final class Transaction implements KeyValueStore {
     if (rest == null) {
       rest = stored.isEmpty() ? span.end() : span.after(stored.get(stored.size() - 1).key());
     }
-    NavigableMap<byte[], Row> rows = new TreeMap<>(span::compare);
+    List<Row> rows = new ArrayList<>();
     for (Changes.Change change : changes.between(span.before(rest))) {
       if (change.value != null) {
-        rows.put(change.key, new Row(change.key, change.value));
+        rows.add(new Row(change.key, change.value));
       }
       if (rows.size() == count) {
         rest = span.after(change.key);
         break;
       }
     }
+    boolean hasChanged = !rows.isEmpty();
     for (Row row : stored) {
       if (!rest.contains(row.key()) && changes.find(row.key()) == null) {
-        rows.put(row.key(), row);
+        rows.add(row);
       }
     }
-    return new Section(List.copyOf(rows.values()), rest);
+    if (hasChanged) {
+      rows.sort(Comparator.comparing(Row::key, span::compare));
+    }
+    return new Section(rows, rest);
   }
 
   @Override
@@ -128,7 +131,7 @@ final class Transaction implements KeyValueStore {
     byte[] stored = stored(key);
     changes.put(stored, value.clone());
     if (heads != null) {
-      heads.onPut(stored);
+      heads.onPut(stored, value);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.github.skywalker.machine.rocksdb;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,9 +10,13 @@ import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +71,49 @@ final class QueueHeadsTest {
         }
         if (random.nextInt(20) == 0) {
           database.commit(instance);
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void recordsThatWereReadAheadFollowAllChanges(boolean isDescending) throws IOException {
+    Random random = new Random(2);
+    NavigableMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
+    Span all = new Span(new byte[0], new byte[] {1}, isDescending);
+    try (RocksEngine engine = RocksEngine.builder().build();
+        RocksDatabase database = engine.open(directory.resolve("database"))) {
+      for (int step = 1; step < 15_000; step++) {
+        int number = random.nextInt(1500);
+        byte[] key = Arrays.copyOf(Ints.toByteArray(number), number % 97 == 0 ? 300 : 4);
+        assertArrayEquals(model.get(key), database.get(key));
+        if (random.nextInt(10) < (step % 4000 < 2000 ? 9 : 2)) {
+          model.put(key, new byte[random.nextInt(random.nextInt(100) == 0 ? 300_000 : 50)]);
+          database.put(key, model.get(key));
+        } else if (random.nextInt(200) == 0) {
+          byte[] end = Ints.toByteArray(number + 500);
+          model.subMap(key, end).clear();
+          var _ = database.deleteRange(key, end);
+        } else if (random.nextInt(3) == 0) {
+          model.remove(key);
+          database.delete(key);
+        } else {
+          int limit = random.nextInt(1, 4);
+          List<Row> rows = database.page(all, limit);
+          assertEquals(Math.min(limit, model.size()), rows.size());
+          var expected = (isDescending ? model.descendingMap() : model).entrySet().iterator();
+          for (Row row : rows) {
+            Map.Entry<byte[], byte[]> entry = expected.next();
+            assertArrayEquals(entry.getKey(), row.key());
+            assertArrayEquals(entry.getValue(), row.value());
+            expected.remove();
+            database.delete(row.key());
+          }
+        }
+        if (random.nextInt(300) == 0) {
+          database.commitInBackground(step);
+          assertEquals(0, database.pendingBytes());
         }
       }
     }

@@ -1,0 +1,71 @@
+package io.github.skywalker.machine.rocksdb;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.primitives.Ints;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The cache may forget a record, and never returns a former value or that of another owner. */
+@SuppressWarnings("ReferenceEquality") // UNKNOWN is told by its identity.
+final class RowCacheTest {
+  private final RowCache cache = new RowCache(2 << 20);
+
+  @AfterEach
+  void close() {
+    cache.close();
+  }
+
+  @Test
+  void randomChangesOfTwoOwnersFillTheCacheManyTimes() {
+    Random random = new Random(1);
+    long[] owners = {cache.newOwner(), cache.newOwner()};
+    byte[][][] values = new byte[owners.length][6000][];
+    int found = 0;
+    int forgotten = 0;
+    for (int i = 0; i < 200_000; i++) {
+      int owner = random.nextInt(owners.length);
+      int number = random.nextInt(values[owner].length);
+      byte[] key = number == 0 ? new byte[0] : Ints.toByteArray(number);
+      byte[] cached = cache.get(owners[owner], key);
+      if (cached == RowCache.UNKNOWN) {
+        forgotten++;
+      } else {
+        found++;
+        assertArrayEquals(values[owner][number], cached);
+      }
+      byte[] value = new byte[random.nextInt(random.nextInt(20) == 0 ? 5000 : 200)];
+      random.nextBytes(value);
+      values[owner][number] = random.nextInt(10) == 0 ? null : value;
+      cache.put(owners[owner], key, values[owner][number]);
+    }
+    assertTrue(found > 50_000 && forgotten > 50_000, found + " found, " + forgotten + " forgotten");
+  }
+
+  @Test
+  void recordsThatFitStayWhileTheyAreOverwritten() {
+    long owner = cache.newOwner();
+    for (int i = 0; i < 100_000; i++) {
+      cache.put(owner, Ints.toByteArray(i % 2000), new byte[100]);
+    }
+    for (int i = 0; i < 2000; i++) {
+      assertArrayEquals(new byte[100], cache.get(owner, Ints.toByteArray(i)));
+    }
+  }
+
+  @Test
+  void aClosedCacheStaysEmpty() {
+    long owner = cache.newOwner();
+    cache.put(owner, new byte[1], null);
+    assertNull(cache.get(owner, new byte[1]));
+
+    cache.close();
+    cache.put(owner, new byte[1], null);
+
+    assertSame(RowCache.UNKNOWN, cache.get(owner, new byte[1]));
+  }
+}
