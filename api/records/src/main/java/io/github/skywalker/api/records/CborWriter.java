@@ -235,7 +235,9 @@ final class CborWriter implements AutoCloseable {
   private void reserve(int length) {
     Limits.checkBytes((long) size + length);
     if (length > bytes.length - size) {
-      bytes = Arrays.copyOf(bytes, Math.min(RecordCodec.MAX_BYTES, 2 * size + length + 32));
+      // The fields after a large array must not cause another copy of it.
+      int wanted = 2 * size + length + Math.max(32, length / 64);
+      bytes = Arrays.copyOf(bytes, Math.min(RecordCodec.MAX_BYTES, wanted));
     }
   }
 

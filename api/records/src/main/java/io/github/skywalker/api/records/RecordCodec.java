@@ -146,6 +146,14 @@ public final class RecordCodec<T> implements Codec<T> {
     return new IllegalArgumentException(start + mismatch.describe(root), mismatch.getCause());
   }
 
+  /**
+   * Returns whether the constructor and the accessors of a record are known to be those that the
+   * compiler generates, so that they change no value.
+   */
+  public static boolean onlyKeepsFields(Class<? extends Record> record) {
+    return RecordCode.of(record).onlyKeepsFields();
+  }
+
   /** Returns the declared type. */
   public Type type() {
     return type;

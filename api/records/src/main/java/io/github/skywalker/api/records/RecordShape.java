@@ -218,7 +218,8 @@ final class RecordShape implements Shape {
     } catch (ReflectiveOperationException failure) {
       throw thrownBy("its constructor", failure);
     }
-    if (in.isInDoubt() || in.arrays() > arraysBefore || !returns(record, values)) {
+    if (!code.onlyKeepsFields()
+        && (in.isInDoubt() || in.arrays() > arraysBefore || !returns(record, values))) {
       in.doubt();
     }
     return record;

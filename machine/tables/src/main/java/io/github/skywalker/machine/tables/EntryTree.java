@@ -32,21 +32,72 @@ final class EntryTree {
 
     int size;
 
+    /** The used keys have so many first bytes in common. */
+    int shared;
+
+    /** The next four bytes of each key. A search compares these, and so reads few of the keys. */
+    int[] heads;
+
+    Node(Object owner, Node original) {
+      this.owner = owner;
+      this.isLeaf = original.isLeaf;
+      this.keys = original.keys.clone();
+      this.items = original.items.clone();
+      this.size = original.size;
+      this.shared = original.shared;
+      this.heads = original.heads.clone();
+    }
+
     Node(Object owner, boolean isLeaf, byte[][] keys, Object[] items, int size) {
       this.owner = owner;
       this.isLeaf = isLeaf;
       this.keys = keys;
       this.items = items;
       this.size = size;
+      this.heads = new int[keys.length];
+      findHeads();
+    }
+
+    private int firstUsed() {
+      return isLeaf ? 0 : 1;
+    }
+
+    private void findHeads() {
+      if (size > firstUsed()) {
+        int mismatch = Arrays.mismatch(keys[firstUsed()], keys[size - 1]);
+        shared = mismatch < 0 ? keys[size - 1].length : mismatch;
+        for (int i = firstUsed(); i < size; i++) {
+          heads[i] = headOf(keys[i]);
+        }
+      }
+    }
+
+    /** Bytes beyond the end of the key count as zeros. Heads sort as signed numbers. */
+    private int headOf(byte[] key) {
+      int head = 0;
+      for (int i = shared; i < shared + Integer.BYTES; i++) {
+        head = head << Byte.SIZE | (i < key.length ? key[i] & 0xFF : 0);
+      }
+      return head ^ Integer.MIN_VALUE;
+    }
+
+    /** Compares the start of a key with the bytes that the keys of this node have in common. */
+    private int compareWithShared(byte[] key) {
+      return Arrays.compareUnsigned(
+          key, 0, Math.min(shared, key.length), keys[size - 1], 0, shared);
     }
 
     /** Searches like {@link Arrays#binarySearch}. */
     int find(byte[] key) {
-      int low = isLeaf ? 0 : 1;
+      int head = headOf(key);
+      int low = firstUsed();
       int high = size - 1;
       while (low <= high) {
         int middle = (low + high) >>> 1;
-        int order = Arrays.compareUnsigned(keys[middle], key);
+        int order =
+            heads[middle] == head
+                ? Arrays.compareUnsigned(keys[middle], key)
+                : Integer.compare(heads[middle], head);
         if (order == 0) {
           return middle;
         } else if (order < 0) {
@@ -55,7 +106,8 @@ final class EntryTree {
           high = middle - 1;
         }
       }
-      return -low - 1;
+      int order = size > firstUsed() ? compareWithShared(key) : 0;
+      return -(order == 0 ? low : order < 0 ? firstUsed() : size) - 1;
     }
 
     /** Returns the position of the child whose range has a key. */
@@ -79,17 +131,25 @@ final class EntryTree {
         int capacity = Math.min(MAX_SIZE + 1, 2 * size + 2);
         keys = Arrays.copyOf(keys, capacity);
         items = Arrays.copyOf(items, capacity);
+        heads = Arrays.copyOf(heads, capacity);
       }
+      boolean hasShared = size > firstUsed() && compareWithShared(key) == 0;
+      System.arraycopy(heads, position, heads, position + 1, size - position);
       System.arraycopy(keys, position, keys, position + 1, size - position);
       System.arraycopy(items, position, items, position + 1, size - position);
       keys[position] = key;
       items[position] = item;
+      heads[position] = headOf(key);
       size++;
+      if (!hasShared) {
+        findHeads();
+      }
     }
 
     void remove(int position) {
       System.arraycopy(keys, position + 1, keys, position, size - position - 1);
       System.arraycopy(items, position + 1, items, position, size - position - 1);
+      System.arraycopy(heads, position + 1, heads, position, size - position - 1);
       truncate(size - 1);
     }
 
@@ -110,6 +170,7 @@ final class EntryTree {
               Arrays.copyOfRange(items, kept, size),
               size - kept);
       truncate(kept);
+      findHeads();
       return upper;
     }
   }
@@ -213,9 +274,7 @@ final class EntryTree {
 
   @SuppressWarnings("ReferenceEquality") // The identity is meant.
   private Node owned(Node node) {
-    return node.owner == owner
-        ? node
-        : new Node(owner, node.isLeaf, node.keys.clone(), node.items.clone(), node.size);
+    return node.owner == owner ? node : new Node(owner, node);
   }
 
   /** Like {@link Store#page}. It returns fewer entries only if the range has no more. */

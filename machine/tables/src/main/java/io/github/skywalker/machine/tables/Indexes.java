@@ -35,9 +35,12 @@ final class Indexes {
 
   private List<IndexEntries> keptIn(Transaction transaction) {
     int format = transaction.cause().format();
-    return all.isEmpty()
-        ? all
-        : all.stream().filter(index -> index.isKeptIn(transaction.version, format)).toList();
+    for (int i = 0; i < all.size(); i++) {
+      if (!all.get(i).isKeptIn(transaction.version, format)) {
+        return all.stream().filter(index -> index.isKeptIn(transaction.version, format)).toList();
+      }
+    }
+    return all;
   }
 
   /** Decodes a stored row of any form to the last types. */

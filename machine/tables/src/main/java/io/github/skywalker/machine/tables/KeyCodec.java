@@ -16,6 +16,7 @@ final class KeyCodec<K> {
   final byte[] prefix;
   private final Class<K> type;
   private final KeyField key;
+  private final boolean mayChange;
 
   /** Whether {@link #checkStored} has succeeded. */
   private boolean isChecked;
@@ -28,6 +29,7 @@ final class KeyCodec<K> {
     this.prefix = prefix;
     this.type = type;
     this.key = key;
+    this.mayChange = type.isRecord() && key.mayChange();
   }
 
   byte[] encode(K value) {
@@ -49,7 +51,7 @@ final class KeyCodec<K> {
               Layout.nameOf(prefix), out.version, groupVersion));
     }
     byte[] stored = out.toBytes();
-    if (type.isRecord() && LogFormat.present() >= 9) {
+    if (mayChange && LogFormat.present() >= 9) {
       requireReturn(value, stored);
     }
     return stored;
@@ -132,9 +134,7 @@ final class KeyCodec<K> {
   byte @Nullable [] firstFields(byte[] start, int count) {
     KeyReader in = new KeyReader(start, prefix.length);
     try {
-      for (KeyField field : key.leaves().subList(0, count)) {
-        var _ = field.read(in);
-      }
+      var _ = key.skip(in, count);
     } catch (IllegalArgumentException incomplete) {
       return null;
     }

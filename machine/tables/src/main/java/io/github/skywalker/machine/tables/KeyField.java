@@ -133,6 +133,26 @@ record KeyField(String path, Class<?> type, Coding coding, List<KeyField> parts)
         : List.of(this);
   }
 
+  /** Reads up to so many of the {@link #leaves}, and returns how many of them it lacks. */
+  int skip(KeyReader in, int count) {
+    if (count > 0 && !type.isRecord()) {
+      var _ = read(in);
+      return count - 1;
+    }
+    int left = count;
+    for (int i = 0; i < parts.size() && left > 0; i++) {
+      left = parts.get(i).skip(in, left);
+    }
+    return left;
+  }
+
+  /** Returns whether a record in this field has a constructor or an accessor of its own. */
+  boolean mayChange() {
+    return type.isRecord()
+        && (!RecordCodec.onlyKeepsFields(type.asSubclass(Record.class))
+            || parts.stream().anyMatch(KeyField::mayChange));
+  }
+
   /** Returns whether a value can stand for this field in a prefix. */
   boolean accepts(@Nullable Object value) {
     return value == null

@@ -3,6 +3,8 @@ package io.github.skywalker.machine.tables;
 import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.machine.rocksdb.KeyValueReader;
 import io.github.skywalker.machine.rocksdb.KeyValueStore;
+import io.github.skywalker.machine.rocksdb.RocksMachine;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,9 +56,10 @@ final class RocksStore implements Store {
   @Override
   public Page page(byte[] from, byte[] to, boolean isDescending, int limit) {
     try {
-      List<Entry> entries =
-          (isDescending ? state.descendingRange(from, to, limit) : state.range(from, to, limit))
-              .stream().map(row -> new Entry(row.key(), row.value())).toList();
+      List<RocksMachine.Row> rows =
+          isDescending ? state.descendingRange(from, to, limit) : state.range(from, to, limit);
+      List<Entry> entries = new ArrayList<>(rows.size());
+      rows.forEach(row -> entries.add(new Entry(row.key(), row.value())));
       return new Page(entries, entries.size() < limit);
     } catch (RefusedException tooLarge) {
       if (limit == 1) { // No transaction can have written such an entry.

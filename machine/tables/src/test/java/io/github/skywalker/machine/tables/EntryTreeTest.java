@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.common.primitives.Ints;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -44,6 +45,22 @@ final class EntryTreeTest {
     copies.add(new Copy(tree, model));
     for (Copy copy : copies) {
       assertPage(copy, 0, KEYS, false, Integer.MAX_VALUE);
+    }
+  }
+
+  @Test
+  void keysThatShareStartsOfAnyLengthKeepTheirOrder() {
+    NavigableMap<byte[], byte[]> sorted = new TreeMap<>(Arrays::compareUnsigned);
+    for (int i = 0; i < 60_000; i++) {
+      byte[] key = new byte[random.nextInt(14)];
+      for (int k = 0; k < key.length; k++) {
+        key[k] = (byte) (random.nextInt(4) > 0 ? 0 : random.nextInt(-1, 2));
+      }
+      byte[] value = random.nextInt(40_000) > i ? key : null;
+      assertArrayEquals(
+          value == null ? sorted.remove(key) : sorted.put(key, value), tree.replace(key, value));
+      List<Entry> before = tree.page(new byte[0], key, true, 1);
+      assertArrayEquals(sorted.lowerKey(key), before.isEmpty() ? null : before.getFirst().key());
     }
   }
 
