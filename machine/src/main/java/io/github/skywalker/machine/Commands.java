@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The lists are never changed: a pass that decides about commands returns new ones, with the
  * same indexes.
  *
- * @param headers the entry of each command. The commands of a run share one, which lacks their
- *     payloads; see {@link #entry}.
+ * @param headers the entry of each command. Those of a run lack their payloads; see {@link #entry}.
  * @param spans the entries of sessions that have the verdict {@link Verdict#EXECUTE}
  * @param offsets for each command of a run, the place of its payload in the array of its header;
  *     otherwise 0. Empty if the value has no run.

@@ -135,6 +135,10 @@ public record Entry(
     return new Entry(node, boot, sequence, machine, fence, array, at, length, request, checks);
   }
 
+  Entry withRequest(RequestId id) {
+    return new Entry(node, boot, sequence, machine, fence, bytes, offset, length, id, checks);
+  }
+
   /** Returns this entry with another part of its array as the payload. */
   Entry withPayload(int at, int size) {
     return new Entry(node, boot, sequence, machine, fence, bytes, at, size, request, checks);

@@ -1,9 +1,11 @@
 package io.github.skywalker.machine;
 
+import com.google.common.primitives.Longs;
 import io.github.skywalker.util.HeldBytes;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -39,6 +41,11 @@ final class RequestOutputs {
   private static final int LENGTH_BITS = 16;
 
   private static final int LARGE = SMALL_OUTPUT_BYTES + 1;
+
+  /** A ticket with this bit holds the bytes of its output, between this bit and the length. */
+  private static final long INLINE = 1L << 62;
+
+  private static final int MAX_INLINE_BYTES = 5;
 
   /** In a file, these take the place of a length of two bytes. */
   private static final short NO_BYTES = -1;
@@ -81,6 +88,10 @@ final class RequestOutputs {
    * Keeps an output without copying it, drops the oldest ones to make room, and returns its ticket.
    */
   synchronized long keep(byte[] output) {
+    if (output.length <= MAX_INLINE_BYTES) {
+      long bytes = Longs.fromByteArray(Arrays.copyOf(output, Long.BYTES));
+      return INLINE | bytes >>> Byte.SIZE | output.length;
+    }
     long ticket = (++issued << LENGTH_BITS) + Math.min(output.length, LARGE);
     poolOf(ticket).put(ticket, output);
     return ticket;
@@ -88,12 +99,16 @@ final class RequestOutputs {
 
   /** Returns an output, which must not be changed; null if the ticket has none, or no longer. */
   synchronized byte @Nullable [] find(long ticket) {
-    return poolOf(ticket).byTicket.get(ticket);
+    return ticket >= INLINE
+        ? Arrays.copyOf(Longs.toByteArray(ticket << Byte.SIZE), smallBytesOf(ticket))
+        : poolOf(ticket).byTicket.get(ticket);
   }
 
   /** Drops an output, unless it was dropped before. */
   synchronized void drop(long ticket) {
-    poolOf(ticket).remove(ticket);
+    if (ticket < INLINE) {
+      poolOf(ticket).remove(ticket);
+    }
   }
 
   /** Returns the length of a small output by its ticket; 0 for all other tickets. */

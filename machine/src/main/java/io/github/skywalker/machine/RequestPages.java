@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,13 +64,10 @@ final class RequestPages {
   private final long maxHeapBytes;
 
   /** The pages with their content, in the order of their last use. */
-  private final Set<Page> onHeap = new LinkedHashSet<>();
+  private final SequencedSet<Page> onHeap = new LinkedHashSet<>();
 
   private final Map<Reference<?>, List<? extends Page>> byOwner = new HashMap<>();
   private final ReferenceQueue<Object> collected = new ReferenceQueue<>();
-
-  /** The content of the most recently used page. Saves most changes of the order. */
-  private long @Nullable [] newest;
 
   private long heapBytes;
 
@@ -143,10 +140,10 @@ final class RequestPages {
   /** Makes a page the most recently used one. */
   @SuppressWarnings("ReferenceEquality") // The identity is meant.
   private void keep(Page page, long[] content) {
-    if (content == newest && content == page.content) {
+    if (content == page.content) {
+      onHeap.addLast(page);
       return;
     }
-    newest = content;
     dropContent(page);
     makeRoom();
     page.content = content;

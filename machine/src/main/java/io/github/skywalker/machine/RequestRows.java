@@ -58,6 +58,9 @@ final class RequestRows implements Iterable<RequestRows.Row> {
 
   private int size;
 
+  /** No row has a higher id. Most new ids are higher, and need no search. Null before the first. */
+  private @Nullable RequestId highest;
+
   RequestRows(RequestPages pages) {
     this.pages = pages;
   }
@@ -70,8 +73,12 @@ final class RequestRows implements Iterable<RequestRows.Row> {
     return size == 0;
   }
 
+  private boolean isAboveAll(RequestId request) {
+    return highest == null || request.compareTo(highest) > 0;
+  }
+
   @Nullable Row get(RequestId request) {
-    if (isEmpty()) {
+    if (isEmpty() || isAboveAll(request)) {
       return null;
     }
     Leaf leaf = leaves.get(leafOf(request));
@@ -113,14 +120,16 @@ final class RequestRows implements Iterable<RequestRows.Row> {
       if (isEmpty()) {
         addLeaf(0, row.request, new long[ROW_LONGS], 0);
       }
-      int index = leafOf(row.request);
+      boolean isLast = isAboveAll(row.request);
+      highest = isLast ? row.request : highest;
+      int index = isLast ? leaves.size() - 1 : leafOf(row.request);
       if (leaves.get(index).count == PAGE_ROWS) {
         split(index);
         index = leafOf(row.request);
       }
       Leaf leaf = own(index);
       long[] content = pages.read(leaf);
-      int at = search(content, leaf.count, row.request);
+      int at = isLast ? ~leaf.count : search(content, leaf.count, row.request);
       if (at < 0) {
         at = ~at;
         if (content.length == leaf.count * ROW_LONGS) {
@@ -236,6 +245,7 @@ final class RequestRows implements Iterable<RequestRows.Row> {
         copy.register();
         copy.leaves.addAll(leaves);
         copy.size = size;
+        copy.highest = highest;
       }
     }
     return copy;

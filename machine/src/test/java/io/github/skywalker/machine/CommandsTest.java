@@ -35,6 +35,7 @@ final class CommandsTest {
         RunEntry.encode(
             STEP,
             Stream.of(values).map(ByteString::copyFromUtf8).toList(),
+            List.of(),
             String.join("", values).length());
     return new Entry(1, 1, 1, Entry.RUN, 0, bytes, 0, bytes.length);
   }
@@ -78,7 +79,7 @@ final class CommandsTest {
       Commands found = Commands.of(List.of(cut), List.of(Verdict.EXECUTE));
 
       assertEquals(
-          length < RunEntry.size(1, 2) ? List.of() : List.of("ab"),
+          length < RunEntry.size(1, 0, 2) ? List.of() : List.of("ab"),
           IntStream.range(0, found.headers().size())
               .mapToObj(i -> text(found.entry(i).payload()))
               .toList());

@@ -142,7 +142,7 @@ final class PassesTest {
     }
     int bytes = values.stream().mapToInt(ByteString::size).sum();
     SessionStep step = new SessionStep(session, first, 0, MACHINE);
-    return entry(Entry.RUN, RunEntry.encode(step, values, bytes), null);
+    return entry(Entry.RUN, RunEntry.encode(step, values, List.of(), bytes), null);
   }
 
   private Entry commit(long number) {

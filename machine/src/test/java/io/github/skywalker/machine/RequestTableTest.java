@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,16 @@ final class RequestTableTest {
     assertArrayEquals(new byte[] {1, 2}, (byte[]) found.output());
     assertTrue(found.isOutputKnown());
     assertNull(table.find(new RequestId(NOW, 2), ANY_COMMAND, NOW));
+  }
+
+  @Test
+  void outputsOfEachSmallSizeKeepTheirBytes() {
+    for (int size = 0; size < 10; size++) {
+      byte[] output = new byte[size];
+      Arrays.fill(output, (byte) (-1 - size));
+      execute(new RequestId(NOW, size), output);
+      assertArrayEquals(output, (byte[]) first(new RequestId(NOW, size)).output());
+    }
   }
 
   @Test

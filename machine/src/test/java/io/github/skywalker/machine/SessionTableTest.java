@@ -46,7 +46,8 @@ final class SessionTableTest {
   }
 
   private List<SessionResult> executeRun(SessionStep first, int values) {
-    byte[] bytes = RunEntry.encode(first, Collections.nCopies(values, ByteString.EMPTY), 0);
+    byte[] bytes =
+        RunEntry.encode(first, Collections.nCopies(values, ByteString.EMPTY), List.of(), 0);
     return execute(List.of(new Entry(1, 1, 1, Entry.RUN, 0, bytes, 0, bytes.length)));
   }
 

@@ -118,6 +118,37 @@ final class CallerIdTest {
   }
 
   @Test
+  void callsThatShareAnEntryKeepTheirOwnIdsAndResults(@TempDir Path directory) throws IOException {
+    try (ManagedCluster cluster = new ManagedCluster(directory, 3).startFirst(3);
+        VirtualClient client = VirtualClient.connect(cluster.address(0))) {
+      var _ = cluster.node(0).group("orders").create(ManagedCluster.TYPE, 3).join();
+      GroupHandle remote = client.handle("orders");
+      assertOutput(1, remote);
+
+      List<CompletableFuture<ProposeResult>> calls =
+          List.of(
+              remote.call(bytes("pay2"), call("app", 2)),
+              remote.call(bytes("pay1"), call("app", 1)),
+              remote.call(bytes("pay3"), ProposeOptions.DEFAULT),
+              remote.call(bytes("other"), call("app", 1)),
+              remote.call(bytes("pay2"), call("app", 2)),
+              remote.call(bytes("pay4"), call("app", 4)));
+
+      assertEquals(
+          List.of("2", "1", "3", "CONFLICT", "2", "4"),
+          calls.stream()
+              .map(CompletableFuture::join)
+              .map(end ->
+                  end.status() == Status.OK
+                      ? ManagedCluster.text(end.outputBytes())
+                      : end.status().name())
+              .toList());
+      assertOutput(4, cluster.node(1).group("orders"));
+      assertEquals("pay1,pay2,pay3,pay4", ManagedCluster.text(remote.query(new byte[0]).join()));
+    }
+  }
+
+  @Test
   @Tag("extended")
   void aRepetitionAfterTenMinutesIsRefused(@TempDir Path directory) throws IOException {
     try (ManagedCluster cluster = new ManagedCluster(directory, 3).startFirst(3);

@@ -80,6 +80,7 @@ public record CallRequest(
         0,
         "",
         false,
+        false,
         null);
   }
 

@@ -44,6 +44,7 @@ public final class Calls {
 
   private final Map<Call, RunLoop.Timer> paused = new LinkedHashMap<>();
   private long pausedBytes;
+  private @Nullable RequestId lastId;
   private @Nullable UUID caller;
   private long lastNumber;
   private boolean isClosed;
@@ -80,9 +81,15 @@ public final class Calls {
     }
   }
 
+  /** The ids of one millisecond ascend, because a group adds such ids to its table faster. */
   synchronized RequestId newId() {
     long millis = Math.max(1, clock.wallMillis() + correctionMillis);
-    return new RequestId(millis, random.nextLong(Long.MAX_VALUE));
+    long number =
+        lastId != null && lastId.millis() == millis
+            ? lastId.random() + 1
+            : random.nextLong(1L << 62);
+    lastId = new RequestId(millis, number);
+    return lastId;
   }
 
   /** Returns an id for a group that refuses its own time, as it can after a reset. Rule E19. */

@@ -131,12 +131,16 @@ final class Proposal implements Runnable {
   }
 
   /** Whether one request can carry this proposal after another one; see {@link Runs}. */
-  boolean canFollow(Proposal first) {
-    return isPlain() && first.isPlain() && how.machineId().equals(first.how.machineId());
+  boolean canFollow(Proposal first, boolean takesCalls) {
+    return fitsRun(takesCalls)
+        && first.fitsRun(takesCalls)
+        && how.machineId().equals(first.how.machineId())
+        && how.requiredVersion() == first.how.requiredVersion()
+        && how.requestId().isPresent() == first.how.requestId().isPresent();
   }
 
-  private boolean isPlain() {
-    return value != null && SessionRequest.allowsRun(how);
+  private boolean fitsRun(boolean takesCalls) {
+    return value != null && SessionRequest.allowsRun(how, takesCalls);
   }
 
   /** Returns the values of consecutive proposals; none for a cancellation. */
@@ -152,7 +156,7 @@ final class Proposal implements Runnable {
 
   /** Returns the options for the replica. The session watches the deadline itself. */
   ProposeOptions sentOptions() {
-    if (value == null || (isPlain() && how.machineId().isEmpty())) {
+    if (value == null || (fitsRun(false) && how.machineId().isEmpty())) {
       return ProposeOptions.DEFAULT;
     }
     // As in a message, 0 stands for an absent option.

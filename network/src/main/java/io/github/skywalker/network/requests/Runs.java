@@ -3,8 +3,8 @@ package io.github.skywalker.network.requests;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * A run is one request with several consecutive proposals of a session, or with several queries to
@@ -57,11 +57,17 @@ public final class Runs {
           .map(single -> single.message().toBuilder().setRelayTo(run.getRelayTo()).build())
           .toList();
     }
-    GroupRequest.Builder single = run.toBuilder().setKind(GroupRequest.Kind.PROPOSE).clearValues();
-    return IntStream.range(0, run.getValuesCount())
-        .mapToObj(index ->
-            single.setSequence(run.getSequence() + index).setValue(run.getValues(index)).build())
-        .toList();
+    GroupRequest.Builder single = run.toBuilder().clearValues().clearRequestIds();
+    single.setKind(SessionRequest.kindOfSingle(run.getRequiredVersion()));
+    List<GroupRequest> singles = new ArrayList<>();
+    for (int i = 0; i < run.getValuesCount(); i++) {
+      if (2 * i + 1 < run.getRequestIdsCount()) {
+        single.setRequestMillis(run.getRequestIds(2 * i));
+        single.setRequestRandom(run.getRequestIds(2 * i + 1));
+      }
+      singles.add(single.setSequence(run.getSequence() + i).setValue(run.getValues(i)).build());
+    }
+    return List.copyOf(singles);
   }
 
   /**

@@ -83,6 +83,9 @@ final class Session<T> {
   /** The highest sequence number that an earlier attempt has sent. */
   private long repeatedUpTo;
 
+  /** As the last result has said; see {@link SessionReply}. */
+  private boolean takesCalls;
+
   /**
    * The first request of the present attempt that the policy has refused; null if there is none.
    */
@@ -200,7 +203,8 @@ final class Session<T> {
       } else {
         enter(Phase.OPENING, phase == Phase.CLOSED ? random.nextLong() : id);
         attempts.send(
-            new SessionRequest(key, attempts.id(), id, 0, 0, ProposeOptions.DEFAULT, List.of()));
+            new SessionRequest(
+                key, attempts.id(), id, 0, 0, ProposeOptions.DEFAULT, List.of(), List.of()));
       }
     }
   }
@@ -217,7 +221,10 @@ final class Session<T> {
               first.sequence,
               answeredUpTo,
               first.sentOptions(),
-              Proposal.valuesOf(run)));
+              Proposal.valuesOf(run),
+              run.size() == 1 || first.how.requestId().isEmpty()
+                  ? List.of()
+                  : run.stream().map(each -> each.how.requestId().orElseThrow()).toList()));
     }
   }
 
@@ -230,7 +237,8 @@ final class Session<T> {
       Proposal next = waiting.peek();
       if (next == null
           || !(run.isEmpty()
-              || (bytes + next.bytes <= Runs.MAX_BYTES && next.canFollow(run.get(0))))) {
+              || (bytes + next.bytes <= Runs.MAX_BYTES
+                  && next.canFollow(run.get(0), takesCalls)))) {
         break;
       }
       if (next.isUnwanted()) {
@@ -415,6 +423,7 @@ final class Session<T> {
       abandoned.clear();
       repliedAt = now;
       window.open();
+      takesCalls = reply.takesCalls();
       Proposal first = unnumbered.peek();
       if (first != null && first.lateLimits != null) {
         first.lateLimits.refuseExcess(key, unnumbered);
@@ -466,6 +475,7 @@ final class Session<T> {
       oldest = oldest();
     }
     repliedAt = now;
+    takesCalls = reply.takesCalls();
     endIfDenied();
     if (attempts.succeeded(from, reply.better(), now)) {
       rewind();

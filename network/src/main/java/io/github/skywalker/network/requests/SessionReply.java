@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param number the id of an opened session, the instance in which the proposals were executed, or
  *     the time of the group if it has refused a request id
  * @param isBusy whether the sender should keep fewer proposals in progress. Rule Q17.
+ * @param takesCalls whether a run may have request ids and a required version. Rule E10.
  * @param better the node to which further requests should go; null for the one that answers
  */
 public record SessionReply(
@@ -24,6 +25,7 @@ public record SessionReply(
     long number,
     String detail,
     boolean isBusy,
+    boolean takesCalls,
     @Nullable Member better) {
 
   static SessionReply of(GroupReply message) {
@@ -37,6 +39,7 @@ public record SessionReply(
         message.getKind() == GroupReply.Kind.OPENED ? message.getOpened() : message.getInstance(),
         message.getDetail(),
         message.getIsBusy(),
+        message.getTakesCalls(),
         Replies.better(message));
   }
 
@@ -56,7 +59,8 @@ public record SessionReply(
             .setSequence(sequence)
             .setFurther(count - 1)
             .setDetail(detail)
-            .setIsBusy(isBusy);
+            .setIsBusy(isBusy)
+            .setTakesCalls(takesCalls);
     return kind == GroupReply.Kind.OPENED ? message.setOpened(number) : message.setInstance(number);
   }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.proto.GroupRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -15,6 +16,7 @@ import java.util.stream.IntStream;
  * @param how the options of all values. A message does not carry the timeout and the condition.
  * @param values consecutive proposals, see {@link Runs}; empty to open the session, or to cancel a
  *     proposal
+ * @param ids the request id of each value of a run; empty if {@code how} has the only one, or none
  */
 public record SessionRequest(
     GroupKey group,
@@ -23,7 +25,8 @@ public record SessionRequest(
     long sequence,
     long answeredUpTo,
     ProposeOptions how,
-    List<ByteString> values) {
+    List<ByteString> values,
+    List<RequestId> ids) {
 
   /**
    * Reads a message of one of the kinds that {@link #message} writes.
@@ -41,6 +44,13 @@ public record SessionRequest(
           case PROPOSE_RUN -> message.getValuesList();
           default -> List.of();
         };
+    List<RequestId> ids = new ArrayList<>(message.getRequestIdsCount() / 2);
+    for (int i = 1; i < message.getRequestIdsCount(); i += 2) {
+      ids.add(new RequestId(message.getRequestIds(i - 1), message.getRequestIds(i)));
+    }
+    if (ids.size() != (values.size() > 1 && message.getRequestMillis() != 0 ? values.size() : 0)) {
+      throw new IllegalArgumentException("a run needs one request id for each value, or none");
+    }
     return new SessionRequest(
         GroupKey.of(message),
         message.getAttempt(),
@@ -48,7 +58,8 @@ public record SessionRequest(
         message.getSequence(),
         message.getAnsweredUpTo(),
         values.isEmpty() ? ProposeOptions.DEFAULT : optionsOf(message),
-        values);
+        values,
+        ids);
   }
 
   private static ProposeOptions optionsOf(GroupRequest message) {
@@ -71,7 +82,7 @@ public record SessionRequest(
    */
   static SessionRequest end(GroupKey group, long session) {
     return new SessionRequest(
-        group, 0, session, 1, Long.MAX_VALUE, ProposeOptions.DEFAULT, List.of());
+        group, 0, session, 1, Long.MAX_VALUE, ProposeOptions.DEFAULT, List.of(), List.of());
   }
 
   /** Whether this request is an {@link #end}. */
@@ -79,12 +90,16 @@ public record SessionRequest(
     return answeredUpTo == Long.MAX_VALUE && sequence == 1 && values.isEmpty();
   }
 
-  /** Whether proposals with these options can share a request and an entry of the log. */
-  public static boolean allowsRun(ProposeOptions how) {
+  /**
+   * Whether proposals with these options can share a request and an entry of the log.
+   *
+   * @param takesCalls see {@link SessionReply}
+   */
+  public static boolean allowsRun(ProposeOptions how, boolean takesCalls) {
     return how.condition().isEmpty()
-        && how.requestId().isEmpty()
-        && how.requiredVersion() == 0
-        && how.masterVersion().isEmpty();
+        && how.masterVersion().isEmpty()
+        && (how.requestId().isEmpty() || (takesCalls && how.trace().isEmpty()))
+        && (how.requiredVersion() == 0 || takesCalls);
   }
 
   /** Returns the number of single requests that this one stands for. */
@@ -94,14 +109,17 @@ public record SessionRequest(
 
   /** Returns the single requests that this one stands for. */
   public List<SessionRequest> divide() {
-    if (count() == 1) {
-      return List.of(this);
-    }
-    return IntStream.range(0, count())
-        .mapToObj(i ->
-            new SessionRequest(
-                group, attempt, session, sequence + i, answeredUpTo, how, List.of(values.get(i))))
-        .toList();
+    return count() == 1
+        ? List.of(this)
+        : IntStream.range(0, count()).mapToObj(this::single).toList();
+  }
+
+  /** Returns the request for one of the values. */
+  public SessionRequest single(int index) {
+    ProposeOptions own = ids.isEmpty() ? how : how.withRequestId(ids.get(index));
+    List<ByteString> value = List.of(values.get(index));
+    return new SessionRequest(
+        group, attempt, session, sequence + index, answeredUpTo, own, value, List.of());
   }
 
   public GroupRequest message() {
@@ -120,6 +138,7 @@ public record SessionRequest(
     }
     how.requestId()
         .ifPresent(id -> message.setRequestMillis(id.millis()).setRequestRandom(id.random()));
+    ids.forEach(id -> message.addRequestIds(id.millis()).addRequestIds(id.random()));
     return (values.size() == 1 ? message.setValue(values.get(0)) : message.addAllValues(values))
         .build();
   }
@@ -128,11 +147,10 @@ public record SessionRequest(
     if (values.isEmpty()) {
       return sequence == 0 ? GroupRequest.Kind.OPEN : GroupRequest.Kind.CANCEL;
     }
-    if (values.size() > 1) {
-      return GroupRequest.Kind.PROPOSE_RUN;
-    }
-    return how.requiredVersion() == 0
-        ? GroupRequest.Kind.PROPOSE
-        : GroupRequest.Kind.PROPOSE_IN_VERSION;
+    return values.size() > 1 ? GroupRequest.Kind.PROPOSE_RUN : kindOfSingle(how.requiredVersion());
+  }
+
+  static GroupRequest.Kind kindOfSingle(int requiredVersion) {
+    return requiredVersion == 0 ? GroupRequest.Kind.PROPOSE : GroupRequest.Kind.PROPOSE_IN_VERSION;
   }
 }

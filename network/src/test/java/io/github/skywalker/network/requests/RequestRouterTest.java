@@ -2,6 +2,7 @@ package io.github.skywalker.network.requests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.UnsafeByteOperations;
@@ -9,6 +10,7 @@ import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.RequestId;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.shards.Handles;
 import io.github.skywalker.proto.GroupReply;
@@ -243,6 +245,38 @@ final class RequestRouterTest {
     assertEquals(
         List.of(2L, 4L, 7L, 8L, 9L, 11L), sent.stream().map(GroupRequest::getSequence).toList());
     assertEquals(1002, sent.get(1).getMachine());
+  }
+
+  @Test
+  void callsShareARequestOnlyAfterAResultHasAllowedIt() {
+    openSessionWithRuns();
+    List<RequestId> ids = List.of(new RequestId(5, 9), new RequestId(7, 1));
+    Runnable calls =
+        () ->
+            ids.forEach(id ->
+                router.propose(
+                    GROUP,
+                    new byte[1],
+                    ProposeOptions.DEFAULT.withRequestId(id).withRequiredVersion(2),
+                    TIMEOUT,
+                    _ -> {}));
+    calls.run();
+    List<GroupRequest> singles = destinations.takeSent();
+    assertEquals(List.of(1, 1), singles.stream().map(Runs::count).toList());
+
+    GroupReply.Builder reply = Replies.to(singles.getFirst(), GroupReply.Kind.DONE).setFurther(1);
+    router.received(NODE, List.of(new Reply(reply.setTakesCalls(true).build(), List.of("", ""))));
+    calls.run();
+    propose(GROUP, _ -> {});
+
+    List<GroupRequest> sent = destinations.takeSent();
+    assertEquals(List.of(2, 1), sent.stream().map(Runs::count).toList());
+    SessionRequest run = SessionRequest.of(sent.getFirst());
+    assertEquals(ids, run.divide().stream().map(one -> one.how().requestId().get()).toList());
+    assertEquals(
+        run.divide().stream().map(SessionRequest::message).toList(), Runs.divide(sent.getFirst()));
+    GroupRequest withoutIds = sent.getFirst().toBuilder().clearRequestIds().build();
+    assertThrows(IllegalArgumentException.class, () -> SessionRequest.of(withoutIds));
   }
 
   @Test

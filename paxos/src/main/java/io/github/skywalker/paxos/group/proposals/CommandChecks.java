@@ -52,17 +52,17 @@ record CommandChecks(Map<Integer, CommandCheck> byMachine) {
   /**
    * Returns the checks of a run; null if a command is invalid, and so needs an entry of its own.
    */
-  @Nullable EntryChecks ofRun(int machine, List<ByteString> commands) {
+  @Nullable EntryChecks ofRun(int machine, List<ByteString> commands, ProposeOptions how) {
     CommandCheck check = checkOf(machine);
     if (check == null) {
-      return EntryChecks.NONE;
+      return of(Validity.UNCHECKED, how);
     }
     for (ByteString command : commands) {
       if (run(check, command.toByteArray()) == Validity.INVALID) {
         return null;
       }
     }
-    return EntryChecks.of(Validity.VALID, false);
+    return of(Validity.VALID, how);
   }
 
   private @Nullable CommandCheck checkOf(int machine) {

@@ -271,17 +271,12 @@ public final class ProposalCheck {
   }
 
   /**
-   * Accepts several proposals of a session without options, or none.
+   * Accepts several proposals of a session, or none.
    *
    * @param bytes the size of all of them
-   * @param machine 0 for the only machine of the group
    */
-  boolean acceptAll(int count, long bytes, int largest, int machine) {
-    boolean isKnown = machine == 0 ? options.machines().size() == 1 : hasMachine(options, machine);
-    ProposeOptions how = ProposeOptions.DEFAULT;
-    return isKnown
-        && refusal(largest, machine == 0 ? how : how.withMachine(machine)) == null
-        && pending.take(count, bytes);
+  boolean acceptAll(int count, long bytes, int largest, ProposeOptions how) {
+    return refusal(largest, how) == null && pending.take(count, bytes);
   }
 
   private @Nullable ProposeResult refusal(int bytes, ProposeOptions how) {

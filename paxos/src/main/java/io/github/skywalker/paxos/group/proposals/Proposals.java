@@ -22,6 +22,7 @@ import io.github.skywalker.machine.VersionRaise;
 import io.github.skywalker.network.requests.Callbacks;
 import io.github.skywalker.network.requests.HeldOutputs;
 import io.github.skywalker.network.requests.ProposalCondition;
+import io.github.skywalker.network.requests.SessionRequest;
 import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
@@ -225,15 +226,16 @@ public final class Proposals {
   }
 
   /**
-   * Queues consecutive proposals of a session without options as one entry, like {@link
-   * #proposeInSession}. The output of the result is a {@code RunResults}; a result without an
-   * output applies to all proposals.
+   * Queues consecutive proposals of a session as one entry, like {@link #proposeInSession}. The
+   * output of the result is a {@code RunResults}; a result without an output applies to all
+   * proposals.
    *
    * @param first the step of the first proposal; its machine is 0 for the only one of the group
    * @return false if they cannot all be accepted. None is queued then, and nothing is called.
    */
   @NotInlined
-  public boolean proposeRun(SessionStep first, List<ByteString> values, ProposeCallback callback) {
+  public boolean proposeRun(SessionStep first, SessionRequest run, ProposeCallback callback) {
+    List<ByteString> values = run.values();
     long now = clock.nanos();
     long bytes = 0;
     int largest = 0;
@@ -241,12 +243,12 @@ public final class Proposals {
       bytes += value.size();
       largest = Math.max(largest, value.size());
     }
-    if (RunEntry.size(values.size(), bytes) > options.maxValueBytes()
-        || !check.acceptAll(values.size(), bytes, largest, first.machine())) {
+    if (RunEntry.size(values.size(), run.ids().size(), bytes) > options.maxValueBytes()
+        || !check.acceptAll(values.size(), bytes, largest, run.how())) {
       return false;
     }
     int machine = first.machine() != 0 ? first.machine() : options.machines().get(0).machineId();
-    EntryChecks checks = commands.ofRun(machine, values);
+    EntryChecks checks = commands.ofRun(machine, values, run.how());
     if (checks == null) {
       check.release(values.size(), bytes);
       return false;
@@ -255,10 +257,10 @@ public final class Proposals {
         new SessionStep(first.session(), first.sequence(), first.answeredUpTo(), machine);
     enqueue(
         Entry.RUN,
-        RunEntry.encode(step, values, (int) bytes),
+        RunEntry.encode(step, values, run.ids(), (int) bytes),
         checks,
         (int) bytes,
-        ProposeOptions.DEFAULT,
+        run.how(),
         ofLibrary(callback, values.size()),
         now);
     return true;

@@ -19,6 +19,7 @@ import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.NotInlined;
 import java.util.ArrayList;
@@ -30,7 +31,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves the requests of sessions, which go through the log of a group. Thread: any. */
 record ProposalRequests(
-    Clock clock, RequestTargets targets, ResultSender sender, OpenAttempts attempts) {
+    Clock clock,
+    NodeDirectory directory,
+    RequestTargets targets,
+    ResultSender sender,
+    OpenAttempts attempts) {
+
+  /** From this format on, all nodes know runs with request ids. Rule E10. */
+  private static final int FORMAT_WITH_CALL_RUNS = 9;
 
   /**
    * Queues a request at a replica that serves it.
@@ -61,8 +69,8 @@ record ProposalRequests(
       int machine = request.how().machineId().orElse(0);
       SessionStep first =
           new SessionStep(request.session(), request.sequence(), request.answeredUpTo(), machine);
-      if (!SessionRequest.allowsRun(request.how())
-          || !group.proposals().proposeRun(first, request.values(), answer)) {
+      if (!SessionRequest.allowsRun(request.how(), takesCalls())
+          || !group.proposals().proposeRun(first, request, answer)) {
         return false;
       }
     } else if (refusesVersion(from, request, group, refused)) {
@@ -80,6 +88,10 @@ record ProposalRequests(
     }
     attempts.begun(request.attempt(), request.count());
     return true;
+  }
+
+  private boolean takesCalls() {
+    return directory.finalizedFormat() >= FORMAT_WITH_CALL_RUNS;
   }
 
   private static ProposeCallback traced(
@@ -129,11 +141,6 @@ record ProposalRequests(
       Consumer<GroupReply> refused) {
     if (result.output() instanceof RunResults results) {
       send(to, request, row, group, results.all(), result.detail(), since);
-    } else if (result.output() instanceof SessionResult outcome
-        && outcome.kind() == SessionResult.Kind.CONFLICT
-        && !request.values().isEmpty()) {
-      // Senders report a refusal when they have cancelled its proposal.
-      to.reply(Replies.refusal(request.message(), Status.CONFLICT, FirstResult.CONFLICT_DETAIL));
     } else if (result.output() instanceof SessionResult outcome) {
       send(
           to,
@@ -182,6 +189,11 @@ record ProposalRequests(
             .skip(next)
             .forEach(single -> to.reply(targets.sealed(single.message(), row)));
         return;
+      } else if (first.kind() == SessionResult.Kind.CONFLICT && !request.values().isEmpty()) {
+        // Senders report a refusal when they have cancelled its proposal.
+        GroupRequest single = request.single(next++).message();
+        to.reply(Replies.refusal(single, Status.CONFLICT, FirstResult.CONFLICT_DETAIL));
+        continue;
       }
       List<@Nullable Object> outputs = outputsOfOneReply(results, next, sender.maxOutputBytes());
       SessionReply reply =
@@ -201,6 +213,7 @@ record ProposalRequests(
                 default -> "";
               },
               isBusy,
+              takesCalls(),
               null);
       sender.send(to, ResultSender.masterOf(group), reply, outputs);
       next += outputs.size();

@@ -74,7 +74,9 @@ public final class RequestServer {
     this.gate = new ClientGate(feeds.rights, view, targets);
     ResultSender sender =
         new ResultSender(resources.options().maxFrameBytes() / 2, view, targets, attempts);
-    this.proposals = new ProposalRequests(resources.clock(), targets, sender, attempts);
+    this.proposals =
+        new ProposalRequests(
+            resources.clock(), resources.storage().directory(), targets, sender, attempts);
     this.calls =
         new CallRequests(resources, view, nearest, feeds, targets, sender, attempts, newGroups);
   }

@@ -77,7 +77,7 @@ final class ProposalCheckTest {
 
   private ProposeResult offer(int waiting) {
     check.release(check.pending(), 0);
-    assertTrue(check.acceptAll(waiting, 0, 0, 0));
+    assertTrue(check.acceptAll(waiting, 0, 0, ProposeOptions.DEFAULT));
     return check.accept(0, ProposeOptions.DEFAULT, now);
   }
 

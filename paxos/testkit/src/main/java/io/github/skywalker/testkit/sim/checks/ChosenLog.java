@@ -295,7 +295,7 @@ public final class ChosenLog {
       execute(instance, operation);
     }
     if (entry.machine() == Entry.RUN) {
-      figures.count("entries with a run");
+      figures.count(entry.request() == null ? "entries with a run" : "entries with a run of calls");
     }
     return Verdict.EXECUTE;
   }

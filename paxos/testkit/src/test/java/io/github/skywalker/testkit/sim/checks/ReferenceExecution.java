@@ -353,13 +353,17 @@ public final class ReferenceExecution {
     int machine = payload.position(payload.position() + Long.BYTES).getInt();
     int count = 0;
     do {
+      RequestId request =
+          isRun && entry.request() != null
+              ? new RequestId(payload.getLong(), payload.getLong())
+              : entry.request();
       int length = isRun ? payload.getInt() : payload.remaining();
       ByteBuffer value = payload.slice(payload.position(), length);
       payload.position(payload.position() + length);
       if (sequence + count == sessions.getOrDefault(session, 0L) + 1) {
         sessions.put(session, sequence + count);
         if (machine != Entry.TOMBSTONE) {
-          add(instance, number + count, value, entry.request());
+          add(instance, number + count, value, request);
         }
       }
       count++;
