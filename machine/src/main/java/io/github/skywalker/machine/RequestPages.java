@@ -141,7 +141,9 @@ final class RequestPages {
   @SuppressWarnings("ReferenceEquality") // The identity is meant.
   private void keep(Page page, long[] content) {
     if (content == page.content) {
-      onHeap.addLast(page);
+      if (heapBytes > maxHeapBytes / 2) { // Until then, no page is near its eviction.
+        onHeap.addLast(page);
+      }
       return;
     }
     dropContent(page);

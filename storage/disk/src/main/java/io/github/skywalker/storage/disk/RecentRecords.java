@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ public final class RecentRecords {
   /** A file is full at this size. */
   static final int FILE_BYTES = 16 << 20;
 
-  /** A file is also full with this many records, because each has about 70 bytes on the heap. */
+  /** A file is also full with this many records, because each has up to 90 bytes on the heap. */
   static final int FILE_RECORDS = 50_000;
 
   /** The length of the content, and the key. A checksum follows the content. */
@@ -44,8 +45,29 @@ public final class RecentRecords {
 
   /** The index of one file. */
   private static final class Index {
-    final Map<Long, Integer> positions = new HashMap<>();
+    /** The key and the position of each record. Most of them are never searched. */
+    private long[] added = {};
+
+    private final Map<Long, Integer> positions = new HashMap<>();
+    private int mapped;
+    int count;
     int end;
+
+    void add(Item item) {
+      if (added.length == 2 * count) {
+        added = Arrays.copyOf(added, 4 * count + 2);
+      }
+      added[2 * count] = item.key;
+      added[2 * count++ + 1] = end;
+      end += sizeOf(item);
+    }
+
+    @Nullable Integer positionOf(long key) {
+      for (; mapped < count; mapped++) {
+        positions.put(added[2 * mapped], (int) added[2 * mapped + 1]);
+      }
+      return positions.get(key);
+    }
   }
 
   private final Disk disk;
@@ -122,7 +144,7 @@ public final class RecentRecords {
       return false;
     }
     readIndexes();
-    if (newer.end >= FILE_BYTES || newer.positions.size() >= FILE_RECORDS) {
+    if (newer.end >= FILE_BYTES || newer.count >= FILE_RECORDS) {
       closeWritten();
       if (disk.exists(newerPath)) {
         disk.rename(newerPath, olderPath);
@@ -140,7 +162,7 @@ public final class RecentRecords {
       closeWritten(); // No sync may follow.
       throw failed;
     }
-    items.forEach(item -> note(item, newer));
+    items.forEach(newer::add);
     boolean wasSyncDue = isSyncDue;
     isSyncDue = true;
     return !wasSyncDue;
@@ -156,11 +178,6 @@ public final class RecentRecords {
     } finally {
       written = null;
     }
-  }
-
-  private static void note(Item item, Index index) {
-    index.positions.put(item.key, index.end);
-    index.end += sizeOf(item);
   }
 
   private void takeSpace(int bytes) throws IOException {
@@ -182,9 +199,9 @@ public final class RecentRecords {
     boolean wasInterrupted = Thread.interrupted();
     try {
       readIndexes();
-      boolean isNewer = newer.positions.containsKey(key);
+      boolean isNewer = newer.positionOf(key) != null;
       Index index = isNewer ? newer : older;
-      Integer position = index.positions.get(key);
+      Integer position = index.positionOf(key);
       if (position == null) {
         return null;
       }
@@ -217,7 +234,7 @@ public final class RecentRecords {
       try (Disk.DiskFile file = disk.open(path)) {
         long size = Math.min(file.size(), 2L * FILE_BYTES);
         for (Item item = read(file, 0, size); item != null; item = read(file, index.end, size)) {
-          note(item, index);
+          index.add(item);
         }
         if (index.end < size) {
           log.warn("{} is incomplete, so its last {} bytes are dropped", path, size - index.end);
