@@ -12,7 +12,6 @@ import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
-import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.api.ProposeCallback;
@@ -23,7 +22,9 @@ import io.github.skywalker.api.Shards;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.OwnAddress;
 import io.github.skywalker.network.feed.RoutedFeeds;
-import io.github.skywalker.paxos.controllers.health.NodeReporter;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.RequestSender;
+import io.github.skywalker.network.shards.Handles;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.feed.StaticFeeds;
 import io.github.skywalker.paxos.group.proposals.ProposalCheck;
@@ -43,6 +44,7 @@ import io.github.skywalker.paxos.node.calls.LocalControl;
 import io.github.skywalker.paxos.node.calls.RemoteControl;
 import io.github.skywalker.paxos.node.calls.ReplicaCalls;
 import io.github.skywalker.paxos.node.peers.AddressWarnings;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.paxos.runtime.GuardedControl;
 import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.paxos.runtime.NodeResources;
@@ -67,6 +69,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -228,24 +231,11 @@ public final class PaxosNode implements Node {
     LocalControl local = new LocalControl(this, resources, peers, nodeGroups, managed);
     this.feeds =
         managed != null
-            ? managed.requests().feeds()
+            ? managed.requests.feeds()
             : StaticFeeds.of(resources, groups::getUnlessClosed);
     this.shutdown = new NodeShutdown(resources, peers, nodeGroups, managed, feeds, local::end);
 
-    RemoteControl remote =
-        new RemoteControl(
-            this,
-            local,
-            new NodeReporter(
-                resources,
-                peers.facts,
-                nodeGroups.monitors.health,
-                this::statistics,
-                groups::isClosed),
-            resources,
-            peers,
-            nodeGroups,
-            managed);
+    RemoteControl remote = new RemoteControl(this, local, resources, peers, nodeGroups, managed);
     this.control = GuardedControl.of(remote, resources.loops().callbacks());
     peers.router.handle(
         (node, boot, message) -> {
@@ -257,7 +247,6 @@ public final class PaxosNode implements Node {
         MessageCase.CONTROL_ANSWER);
   }
 
-  /** See {@link Visits#of}. */
   Visits serveVisits(Function<Set<Integer>, byte[]> note) {
     if (managed != null) {
       throw new IllegalArgumentException("A managed node uses its visits to find its cluster");
@@ -289,7 +278,7 @@ public final class PaxosNode implements Node {
         MessageCase.SURVEY_ANSWER);
     peers.router.listen(peer -> {}, layer::disconnected);
     peers.admission.serve(layer);
-    nodeGroups.monitors.health.setManaged(layer.health());
+    nodeGroups.monitors.health.setManaged(layer.health);
     layer.start();
     return layer;
   }
@@ -320,27 +309,25 @@ public final class PaxosNode implements Node {
 
   @Override
   public SortedSet<Integer> groups() {
-    SortedSet<Integer> ids = new TreeSet<>();
-    groups.all().forEach(group -> ids.add(group.id()));
-    return ids;
+    return groups.all().stream().map(Group::id).collect(Collectors.toCollection(TreeSet::new));
   }
 
   @Override
   public GroupHandle group(String name) {
-    return namedRequests().group(name);
+    return handles().group(name);
   }
 
   @Override
   public Shards shards(String name) {
-    return namedRequests().shards(name);
+    return handles().shards(name);
   }
 
-  private RoutedCalls namedRequests() {
+  private Handles handles() {
     if (managed == null) {
       throw new IllegalStateException(
           "Only managed groups have names. Set NodeOptions.managed, or call the group by its id");
     }
-    return managed.requests();
+    return managed.requests.handles();
   }
 
   @Override
@@ -348,8 +335,9 @@ public final class PaxosNode implements Node {
     Objects.requireNonNull(value, "value");
     Objects.requireNonNull(how, "options");
     Objects.requireNonNull(callback, "callback");
-    if (managed != null && managed.requests().isRouted(group) && !groups.isClosed()) {
-      managed.requests().propose(group, value, how, callback);
+    if (managed != null && managed.requests.isRouted(group) && !groups.isClosed()) {
+      RequestSender sender = managed.requests.sender();
+      sender.propose(GroupKey.of(group), value, how, RoutedCalls.DEFAULT_TIMEOUT, callback);
       return;
     }
     if (managed != null && group == Catalog.GROUP) {
@@ -376,8 +364,8 @@ public final class PaxosNode implements Node {
   }
 
   private CompletableFuture<ProposeResult> newFuture(int group) {
-    if (managed != null && managed.requests().isRouted(group)) {
-      return managed.requests().newFuture(group);
+    if (managed != null && managed.requests.isRouted(group)) {
+      return managed.requests.sender().newFuture(GroupKey.of(group));
     }
     Group found = groups.get(group);
     return found == null ? new CompletableFuture<>() : found.newFuture();
@@ -398,13 +386,10 @@ public final class PaxosNode implements Node {
       int group, OptionalInt machine, byte[] question, ReadConsistency consistency) {
     Objects.requireNonNull(question, "question");
     Objects.requireNonNull(consistency, "consistency");
-    if (managed != null && managed.requests().isRouted(group)) {
-      return managed.requests().query(group, machine, question, consistency);
+    if (managed != null && managed.requests.isRouted(group)) {
+      return managed.requests.query(group, machine, question, consistency);
     }
-    Group found = groups.getUnlessClosed(group);
-    return found == null
-        ? failed(groups.notOpen(group))
-        : found.reads().query(machine, question, consistency);
+    return groups.call(group, found -> found.reads().query(machine, question, consistency));
   }
 
   @Override
@@ -424,16 +409,14 @@ public final class PaxosNode implements Node {
 
   @Override
   public CompletableFuture<Void> ready() {
-    return groups.isClosed() ? failed("the node was closed") : nodeGroups.monitors.ready.await();
+    return groups.isClosed()
+        ? Completions.failed(Status.INVALID_NODE, "the node was closed")
+        : nodeGroups.monitors.ready.await();
   }
 
   @Override
   public ClusterControl control() {
     return control;
-  }
-
-  private static <T> CompletableFuture<T> failed(String why) {
-    return CompletableFuture.failedFuture(new NodeException(Status.INVALID_NODE, why));
   }
 
   /* The end. */
@@ -446,12 +429,12 @@ public final class PaxosNode implements Node {
   @Override
   public boolean close(Duration timeout) {
     var _ = closeAsync();
-    if (resources
-        .loops()
-        .ownsCurrentThread()) { // A thread of the node cannot wait for its own end.
-      Thread instead = new Thread(() -> close(timeout), "closing node " + options.self().nodeId());
-      instead.setDaemon(true);
-      instead.start();
+    if (resources.loops().ownsCurrentThread()) {
+      // A thread of the node cannot wait for its own end.
+      Thread.ofPlatform()
+          .name("closing node " + self().nodeId())
+          .daemon()
+          .start(() -> close(timeout));
       return false;
     }
     shutdown.awaitDrain();

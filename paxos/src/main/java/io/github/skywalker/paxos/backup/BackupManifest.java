@@ -103,6 +103,11 @@ public record BackupManifest(
     return decode(bytes, file);
   }
 
+  /** Returns the same backup with other copies of its groups. */
+  BackupManifest with(List<Group> copies) {
+    return new BackupManifest(id, clusterName, began, ended, copies, omittedGroups, isManaged);
+  }
+
   byte[] encode() {
     StringBuilder text =
         new StringBuilder(TITLE).append(isManaged ? MANAGED_FORMAT : FORMAT).append('\n');

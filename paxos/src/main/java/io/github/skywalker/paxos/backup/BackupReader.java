@@ -77,6 +77,7 @@ final class BackupReader {
 
   SavedCluster read(IntPredicate wanted) throws IOException {
     List<SavedGroup> groups = new ArrayList<>();
+    List<Restore.Group> reports = new ArrayList<>(); // A backup lacks no chosen value.
     int highestBoot = 0;
     for (BackupManifest.Group each : manifest.groups()) {
       if (!wanted.test(each.id())) {
@@ -90,8 +91,14 @@ final class BackupReader {
       }
       highestBoot = Math.max(highestBoot, converter.highestBoot());
       groups.add(group);
+      reports.add(new Restore.Group(group.id(), group.upTo(), group.upTo(), group.upTo(), null));
     }
     return new SavedCluster(
-        manifest.id(), manifest.clusterName(), groups, highestBoot, new TreeSet<>());
+        manifest.id(),
+        manifest.clusterName(),
+        groups,
+        highestBoot,
+        new TreeSet<>(),
+        List.copyOf(reports));
   }
 }

@@ -71,15 +71,7 @@ final class BackupUpdate implements Closeable {
     for (BackupManifest.Group after : fresh.groups()) {
       groups.add(after.instance() == 0 ? after : adopt(old.get(after.id()), after));
     }
-    BackupManifest result =
-        new BackupManifest(
-            fresh.id(),
-            fresh.clusterName(),
-            fresh.began(),
-            fresh.ended(),
-            groups,
-            fresh.omittedGroups(),
-            fresh.isManaged());
+    BackupManifest result = fresh.with(groups);
     DurableFiles.write(disk, directory.resolve(BackupManifest.FILE), result.encode());
     deleteAllExcept(result);
     return result;

@@ -211,13 +211,15 @@ public final class ClusterBackup {
       boolean isManaged = source.isManaged();
       SortedMap<Integer, BackupManifest.Group> groups = new TreeMap<>();
       SortedMap<Integer, String> omitted = new TreeMap<>();
-      GroupCopier copier = new GroupCopier(source, clock, target, base, bytesPerSecond, progress);
+      GroupCopier copier = new GroupCopier(source, target, base, bytesPerSecond, progress);
       IntPredicate isStatic = group -> true;
       if (isManaged) {
-        ManagedCopy managed = new ManagedCopy(copier, clock, groups, omitted);
+        ManagedCopy managed = new ManagedCopy(copier);
         managed.copyAll();
         new LogAlignment(copier, managed).run();
         isStatic = CatalogImages.staticGroups(managed.catalog());
+        groups.putAll(managed.copied);
+        omitted.putAll(managed.omitted);
       }
       List<Integer> ids = source.groups().stream().filter(isStatic::test).toList();
       int all = groups.size() + ids.size();

@@ -4,7 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointWithLog;
-import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.proto.LogPiece;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
@@ -67,7 +66,6 @@ final class GroupCopier {
 
   GroupCopier(
       BackupSource source,
-      CallClock clock,
       TargetDirectory target,
       @Nullable Path base,
       long bytesPerSecond,
@@ -75,7 +73,7 @@ final class GroupCopier {
       throws IOException {
     this.source = source;
     this.stamp = source.stamp();
-    this.waits = new Waits(clock, "backup");
+    this.waits = Waits.of(source, "backup");
     this.target = target;
     this.base = base;
     this.bytesPerSecond = bytesPerSecond;
@@ -92,6 +90,10 @@ final class GroupCopier {
   /** Returns the directory of a group in the backup. */
   GroupCheckpoints placeOf(int group) throws IOException {
     return GroupCheckpoints.open(target.disk(), target.path(), group);
+  }
+
+  long nanos() {
+    return waits.clock().nanos();
   }
 
   Disk disk() {
@@ -159,13 +161,10 @@ final class GroupCopier {
     int checksum = Checksum.of(manifest);
     CheckpointManifest content = CheckpointManifest.decode(manifest);
     GroupCheckpoints place = placeOf(group);
+    GroupCheckpoints earlier =
+        base == null || place.newest() > 0 ? place : GroupCheckpoints.openReadOnly(base, group);
     StagedCheckpoint staged =
-        StagedCheckpoint.open(
-            place,
-            base == null || place.newest() > 0 ? place : GroupCheckpoints.openReadOnly(base, group),
-            instance,
-            checksum,
-            manifest.length);
+        StagedCheckpoint.open(place, earlier, instance, checksum, manifest.length);
     try {
       staged.write(0, 0, manifest);
       while (!staged.isPlanned()) {
@@ -298,11 +297,11 @@ final class GroupCopier {
 
   /** Limits the average rate of a copy by pausing after each piece. Not thread-safe. */
   private final class Pace {
-    private long freeAt = waits.clock().nanos();
+    private long freeAt = nanos();
 
     /** Waits until the rate allows the next piece, after a piece of this size was copied. */
     void await(int bytes) throws InterruptedIOException {
-      long now = waits.clock().nanos();
+      long now = nanos();
       freeAt = (freeAt - now > 0 ? freeAt : now) + (long) (bytes * 1e9 / bytesPerSecond);
       waits.sleep(freeAt - now);
     }

@@ -100,7 +100,7 @@ final class ImportedState {
       progress.accept(bytes);
       return;
     }
-    ByteBuffer piece = ByteBuffer.allocate(Math.min(pieceBytes, channel.pieceBytes()));
+    ByteBuffer piece = ByteBuffer.allocate(Math.min(pieceBytes, ImportChannel.PIECE_BYTES));
     Queue<CompletableFuture<byte[]>> sent = new ArrayDeque<>();
     for (Item item : StateFiles.list(source, directory)) {
       try (Disk.DiskFile file = source.open(directory.resolve(item.name()))) {

@@ -231,13 +231,9 @@ final class LogTail {
             ? CheckpointWithLog.fromStart(group, firstImage, last, item)
             : CheckpointWithLog.extended(before, last, item);
     place.extend(base, file, item.name(), manifest);
+    int checksum = Checksum.of(manifest.encode());
     return new BackupManifest.Group(
-        group,
-        last,
-        GroupCopier.now(),
-        manifest.files().size(),
-        manifest.totalBytes(),
-        Checksum.of(manifest.encode()));
+        group, last, GroupCopier.now(), manifest.files().size(), manifest.totalBytes(), checksum);
   }
 
   private long positionAfter(Disk.DiskFile tail, long last) throws IOException {

@@ -7,7 +7,6 @@ import io.github.skywalker.paxos.backup.GroupCopier.UnreadableException;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointWithLog;
 import io.github.skywalker.paxos.managed.catalog.CatalogImages;
 import io.github.skywalker.paxos.managed.catalog.Lineage;
-import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
 import java.io.IOException;
@@ -33,10 +32,13 @@ final class ManagedCopy {
 
   private static final Logger log = LoggerFactory.getLogger(ManagedCopy.class);
 
+  /** The groups that are in the backup. */
+  final SortedMap<Integer, BackupManifest.Group> copied = new TreeMap<>();
+
+  /** The reason for each group that exists and could not be read. */
+  final SortedMap<Integer, String> omitted = new TreeMap<>();
+
   private final GroupCopier copier;
-  private final CallClock clock;
-  private final SortedMap<Integer, BackupManifest.Group> copied;
-  private final Map<Integer, String> omitted;
 
   /** The groups that belong in the backup, with their former ids. */
   private final Set<Integer> wanted = new HashSet<>();
@@ -52,22 +54,9 @@ final class ManagedCopy {
 
   private long logsKeptAt;
 
-  /**
-   * Creates an empty copy.
-   *
-   * @param copied receives the groups that are in the backup
-   * @param omitted receives the reason for each group that exists and could not be read
-   */
-  ManagedCopy(
-      GroupCopier copier,
-      CallClock clock,
-      SortedMap<Integer, BackupManifest.Group> copied,
-      Map<Integer, String> omitted) {
+  ManagedCopy(GroupCopier copier) {
     this.copier = copier;
-    this.clock = clock;
-    this.copied = copied;
-    this.omitted = omitted;
-    this.logsKeptAt = clock.nanos();
+    this.logsKeptAt = copier.nanos();
   }
 
   /**
@@ -169,11 +158,11 @@ final class ManagedCopy {
 
   /** Keeps the nodes from deleting the logs after the copies with messages. Call it often. */
   void keepLogs() throws IOException {
-    if (clock.nanos() - logsKeptAt >= CheckpointWithLog.KEPT_TIME.toNanos() / 4) {
+    if (copier.nanos() - logsKeptAt >= CheckpointWithLog.KEPT_TIME.toNanos() / 4) {
       for (Taken taken : withMessages.values()) {
         keepLog(taken);
       }
-      logsKeptAt = clock.nanos();
+      logsKeptAt = copier.nanos();
     }
   }
 

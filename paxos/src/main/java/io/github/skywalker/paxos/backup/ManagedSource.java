@@ -46,13 +46,13 @@ import java.util.stream.Collectors;
  */
 public final class ManagedSource implements Closeable {
 
-  private final SavedSource source;
+  private final Closeable source;
   private final SavedCluster saved;
   private final CatalogImage catalog;
 
-  private ManagedSource(SavedSource source, CatalogImage catalog) {
+  private ManagedSource(Closeable source, SavedCluster saved, CatalogImage catalog) {
     this.source = source;
-    this.saved = source.content();
+    this.saved = saved;
     this.catalog = catalog;
   }
 
@@ -70,7 +70,7 @@ public final class ManagedSource implements Closeable {
       return Optional.empty();
     }
     SavedCluster saved = reader.read(id -> id != Catalog.GROUP);
-    return Optional.of(new ManagedSource(() -> saved, reader.catalog()));
+    return Optional.of(new ManagedSource(() -> {}, saved, reader.catalog()));
   }
 
   /**
@@ -121,7 +121,7 @@ public final class ManagedSource implements Closeable {
       survivors.close();
       throw failed;
     }
-    return Optional.of(new ManagedSource(survivors, catalog));
+    return Optional.of(new ManagedSource(survivors, survivors.content(), catalog));
   }
 
   private static IOException needsOtherCommands(String reason) {
@@ -146,7 +146,7 @@ public final class ManagedSource implements Closeable {
 
   /** Returns the groups whose state is present, ordered by id and without the catalog. */
   public List<Restore.Group> groups() {
-    return source.reports();
+    return saved.reports();
   }
 
   /** See {@link Restore#usedNodeIds}. */
@@ -169,15 +169,12 @@ public final class ManagedSource implements Closeable {
     Map<Address, Integer> ids =
         members.stream().collect(Collectors.toMap(Address::of, Member::nodeId, Math::min));
     String input = saved.id() + '\n' + clusterName + '\n' + members;
-    return new ManagedRestore(
-            content(),
-            catalog,
-            members.stream()
-                .map(each -> new ManagedRestore.Host(Address.of(each), "default", false))
-                .toList(),
-            CatalogImages.clusterId(input.getBytes(UTF_8)),
-            ids)
-        .clusterName(clusterName);
+    List<ManagedRestore.Host> hosts =
+        members.stream()
+            .map(each -> new ManagedRestore.Host(Address.of(each), "default", false))
+            .toList();
+    String id = CatalogImages.clusterId(input.getBytes(UTF_8));
+    return new ManagedRestore(content(), catalog, hosts, id, ids).clusterName(clusterName);
   }
 
   /**

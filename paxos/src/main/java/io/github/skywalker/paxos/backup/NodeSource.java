@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.backup;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.paxos.runtime.CallClock;
 import java.io.IOException;
@@ -27,7 +28,7 @@ final class NodeSource implements BackupSource, CallClock.Owner {
 
   NodeSource(Node node) {
     this.node = node;
-    this.waits = new Waits(CallClock.of(node.control()), "backup");
+    this.waits = Waits.of(node.control(), "backup");
   }
 
   @Override
@@ -80,17 +81,12 @@ final class NodeSource implements BackupSource, CallClock.Owner {
   @Override
   public byte[] read(int group, long instance, int file, long offset, int length)
       throws IOException {
+    ClusterControl control = node.control();
+    Catalog.Taken taken = new Catalog.Taken(holders.getOrDefault(group, 0), instance);
     return waits.await(
         isManaged()
-            ? node.control()
-                .catalog()
-                .readCheckpoint(
-                    group,
-                    new Catalog.Taken(holders.getOrDefault(group, 0), instance),
-                    file,
-                    offset,
-                    length)
-            : node.control().readCheckpoint(group, instance, file, offset, length),
+            ? control.catalog().readCheckpoint(group, taken, file, offset, length)
+            : control.readCheckpoint(group, instance, file, offset, length),
         READ_TIME);
   }
 }

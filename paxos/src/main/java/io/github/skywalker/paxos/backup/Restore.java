@@ -43,13 +43,15 @@ public final class Restore implements Closeable {
    */
   public record Group(int id, long upTo, long chosenUpTo, long last, @Nullable String damage) {}
 
-  private final SavedSource source;
+  /** Null for a backup. */
+  private final @Nullable Survivors survivors;
+
   private final SavedCluster saved;
   private Consumer<BackupProgress> progress = _ -> {};
 
-  private Restore(SavedSource source) {
-    this.source = source;
-    this.saved = source.content();
+  private Restore(SavedCluster saved, @Nullable Survivors survivors) {
+    this.saved = saved;
+    this.survivors = survivors;
   }
 
   /**
@@ -67,7 +69,7 @@ public final class Restore implements Closeable {
               + " is the backup of a managed cluster. Use ManagedSource or ManagedRestore, or"
               + " the command \"restore-managed\".");
     }
-    return new Restore(() -> saved);
+    return new Restore(saved, null);
   }
 
   /**
@@ -89,7 +91,8 @@ public final class Restore implements Closeable {
    *     out.
    */
   public static Restore fromSurvivors(Collection<Path> dataDirectories) throws IOException {
-    return new Restore(Survivors.ofStaticGroups(dataDirectories));
+    Survivors survivors = Survivors.ofStaticGroups(dataDirectories);
+    return new Restore(survivors.content(), survivors);
   }
 
   /** Returns the name of the former cluster. */
@@ -99,12 +102,12 @@ public final class Restore implements Closeable {
 
   /** Returns the directories of the surviving nodes that are witnesses. Empty for a backup. */
   public List<Path> witnessDirectories() {
-    return source.witnesses();
+    return survivors == null ? List.of() : survivors.witnesses();
   }
 
   /** Returns the groups, ordered by id. */
   public List<Group> groups() {
-    return source.reports();
+    return saved.reports();
   }
 
   /**
@@ -176,6 +179,8 @@ public final class Restore implements Closeable {
   /** Closes the source. */
   @Override
   public void close() throws IOException {
-    source.close();
+    if (survivors != null) {
+      survivors.close();
+    }
   }
 }

@@ -12,17 +12,19 @@ import java.util.SortedSet;
  * @param groups the state of each group, ordered by id
  * @param highestBoot the highest boot count in the tables of origins
  * @param usedNodeIds the ids of the nodes that have proposed the values after the checkpoints
+ * @param reports describes the groups for the user
  */
 record SavedCluster(
     String id,
     String clusterName,
     List<SavedGroup> groups,
     int highestBoot,
-    SortedSet<Integer> usedNodeIds) {
+    SortedSet<Integer> usedNodeIds,
+    List<Restore.Group> reports) {
 
   /** Returns the same cluster with other groups. */
   SavedCluster with(List<SavedGroup> others) {
-    return new SavedCluster(id, clusterName, others, highestBoot, usedNodeIds);
+    return new SavedCluster(id, clusterName, others, highestBoot, usedNodeIds, reports);
   }
 
   /** Returns the part that a witness gets. */
@@ -40,7 +42,6 @@ record SavedCluster(
     }
   }
 
-  /** Returns the size of all groups in bytes. */
   long bytes() {
     return groups.stream().mapToLong(SavedGroup::bytes).sum();
   }

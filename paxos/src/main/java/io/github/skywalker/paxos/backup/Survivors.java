@@ -12,6 +12,7 @@ import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.life.DisputeState;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
 import io.github.skywalker.storage.disk.DamagedException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * chosen, else that of the highest ballot. The lost nodes may have chosen and acknowledged that
  * value. A witness contributes its values, but never a checkpoint (Rule W4).
  */
-final class Survivors implements SavedSource {
+final class Survivors implements Closeable {
 
   private final List<SurvivingNode> nodes = new ArrayList<>();
   private final List<SavedGroup> groups = new ArrayList<>();
@@ -111,19 +112,12 @@ final class Survivors implements SavedSource {
     }
   }
 
-  @Override
-  public SavedCluster content() {
-    return new SavedCluster(
-        id(), nodes.get(0).meta().clusterName(), groups, highestBoot, usedNodeIds);
+  SavedCluster content() {
+    String name = nodes.get(0).meta().clusterName();
+    return new SavedCluster(id(), name, groups, highestBoot, usedNodeIds, List.copyOf(reports));
   }
 
-  @Override
-  public List<Restore.Group> reports() {
-    return List.copyOf(reports);
-  }
-
-  @Override
-  public List<Path> witnesses() {
+  List<Path> witnesses() {
     return nodes.stream().filter(SurvivingNode::isWitness).map(SurvivingNode::directory).toList();
   }
 

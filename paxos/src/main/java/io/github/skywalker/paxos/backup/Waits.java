@@ -15,6 +15,11 @@ import java.util.concurrent.ExecutionException;
  * @param task names the work in the message of an interrupt
  */
 record Waits(CallClock clock, String task) {
+  /** See {@link CallClock#of}. */
+  static Waits of(Object controlOrSource, String task) {
+    return new Waits(CallClock.of(controlOrSource), task);
+  }
+
   <T> T await(CompletableFuture<T> answer, Duration limit) throws IOException {
     try {
       if (!clock.await(answer, limit.toNanos())) {

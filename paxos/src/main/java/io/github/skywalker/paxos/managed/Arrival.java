@@ -13,7 +13,7 @@ import io.github.skywalker.paxos.protocol.life.GroupFacts;
 import io.github.skywalker.paxos.protocol.life.Remedy;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.protocol.life.Takeover;
-import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import java.util.ArrayDeque;
@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -59,9 +58,11 @@ final class Arrival {
   private final ClusterView view;
   private final Tasks tasks;
   private final CatalogAccess catalog;
-  private final Executor background;
   private final Trials trials;
+
+  /** Sends the report at its first call, and returns the peers that have acknowledged it. */
   private final Supplier<CompletableFuture<Set<Integer>>> informedPeers;
+
   private final boolean isEphemeral;
   private final long settlingNanos;
 
@@ -79,14 +80,7 @@ final class Arrival {
   /** Unlike {@link #waitingSince}, an outage of the catalog does not change this time. */
   private long caughtUpAt;
 
-  /**
-   * Creates the check.
-   *
-   * @param informedPeers sends the report at its first call, and returns the peers that have
-   *     acknowledged it
-   */
   Arrival(
-      NodeResources resources,
       JoinedCluster cluster,
       ClusterView view,
       Tasks tasks,
@@ -98,9 +92,8 @@ final class Arrival {
     this.view = view;
     this.tasks = tasks;
     this.catalog = catalog;
-    this.background = resources.loops().background();
-    this.isEphemeral = resources.options().managed().orElseThrow().ephemeral();
-    this.settlingNanos = SETTLING_LEASES * resources.options().lease().toNanos();
+    this.isEphemeral = view.options().ephemeral();
+    this.settlingNanos = SETTLING_LEASES * view.leaseNanos();
     this.trials = new Trials(view, replicas, tasks, settlingNanos);
   }
 
@@ -132,7 +125,7 @@ final class Arrival {
       tasks.run(
           Tasks.ARRIVAL,
           "Storing that this node has taken over its replicas",
-          () -> CompletableFuture.runAsync(cluster::tookOver, background));
+          () -> Completions.run(view.resources().loops().background(), cluster::tookOver));
     }
   }
 

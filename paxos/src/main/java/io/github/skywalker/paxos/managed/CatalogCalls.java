@@ -17,12 +17,12 @@ import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.GroupCreation;
 import io.github.skywalker.paxos.managed.catalog.Layouts;
 import io.github.skywalker.paxos.managed.catalog.ManualMove;
-import io.github.skywalker.paxos.managed.catalog.Members;
 import io.github.skywalker.paxos.managed.catalog.NewGroups;
 import io.github.skywalker.paxos.managed.catalog.ShardNames;
 import io.github.skywalker.paxos.managed.messages.LossSurvey;
 import io.github.skywalker.paxos.protocol.life.Remainder;
-import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.Completions;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
@@ -36,7 +36,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +46,6 @@ final class CatalogCalls implements Catalog {
   private static final Comparator<String> SHORT_FIRST =
       Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
 
-  private final Set<String> types;
-  private final Executor callbacks;
   private final ClusterView view;
   private final CatalogAccess access;
   private final GroupEndings endings;
@@ -62,7 +59,6 @@ final class CatalogCalls implements Catalog {
   private final CreationTurns creations = new CreationTurns();
 
   CatalogCalls(
-      NodeResources resources,
       ClusterView view,
       CatalogAccess access,
       GroupEndings endings,
@@ -74,8 +70,6 @@ final class CatalogCalls implements Catalog {
       ManagedHealth health) {
     this.newGroups = newGroups;
     this.joining = joining;
-    this.types = resources.options().managed().orElseThrow().groupTypes().keySet();
-    this.callbacks = resources.loops().callbacks();
     this.view = view;
     this.access = access;
     this.endings = endings;
@@ -88,6 +82,7 @@ final class CatalogCalls implements Catalog {
 
   /** Passes a result to the executor of callbacks, since users add their own code to the future. */
   private <T extends @Nullable Object> CompletableFuture<T> toUser(CompletableFuture<T> call) {
+    Executor callbacks = view.resources().loops().callbacks();
     return call.isDone()
         ? call.copy()
         : CallbackFuture.following(
@@ -136,6 +131,7 @@ final class CatalogCalls implements Catalog {
     if (view.isWitness(view.self())) {
       throw new IllegalArgumentException("A witness has no group types. Call a full node");
     }
+    Set<String> types = view.options().groupTypes().keySet();
     if (!types.contains(type)) {
       throw new IllegalArgumentException(
           "This node has no group type \""
@@ -168,26 +164,19 @@ final class CatalogCalls implements Catalog {
 
   @Override
   public CompletableFuture<Void> deleteGroup(String name) {
-    return toUser(
-        endings.delete(
-            GroupCreation.checkName(name), Meaning.GROUP_OR_MARKED_SHARDS, false, Set.of()));
+    return deleteLostGroup(name, Set.of());
   }
 
   @Override
   public CompletableFuture<Void> forceDeleteGroup(String name) {
-    return toUser(
-        endings.delete(
-            GroupCreation.checkName(name), Meaning.GROUP_OR_MARKED_SHARDS, true, Set.of()));
+    return toUser(endings.delete(GroupCreation.checkName(name), Meaning.GROUP, true, Set.of()));
   }
 
   @Override
   public CompletableFuture<Void> deleteLostGroup(String name, Set<Integer> stoppedNodes) {
     return toUser(
         endings.delete(
-            GroupCreation.checkName(name),
-            Meaning.GROUP_OR_MARKED_SHARDS,
-            false,
-            Set.copyOf(stoppedNodes)));
+            GroupCreation.checkName(name), Meaning.GROUP, false, Set.copyOf(stoppedNodes)));
   }
 
   @Override
@@ -215,45 +204,39 @@ final class CatalogCalls implements Catalog {
 
   @Override
   public CompletableFuture<Void> setReplicas(String name, int replicas) {
-    CatalogGroup.Builder asked =
-        CatalogGroup.newBuilder()
-            .setName(GroupCreation.checkName(name))
-            .setReplicas(GroupCreation.checkReplicas(replicas));
-    return toUser(runForEach(asked.build(), CatalogCommand.Builder::setSetReplicas));
+    GroupCreation.checkName(name);
+    CatalogGroup asked =
+        CatalogGroup.newBuilder().setReplicas(GroupCreation.checkReplicas(replicas)).build();
+    return runForEach(
+        name, each -> CatalogCommand.newBuilder().setSetReplicas(asked.toBuilder().setName(each)));
   }
 
-  /** Runs a command for the group with the asked name, or else for each shard with that name. */
+  /** Runs a command for the group with a name, or else for each shard with that name. */
   private CompletableFuture<Void> runForEach(
-      CatalogGroup asked, BiConsumer<CatalogCommand.Builder, CatalogGroup> setCommand) {
-    Function<String, CompletableFuture<Void>> runFor =
-        name -> {
-          CatalogCommand.Builder command = CatalogCommand.newBuilder();
-          setCommand.accept(command, asked.toBuilder().setName(name).build());
-          return access.run(command);
-        };
-    if (view.catalog().group(asked.getName()) != null) {
-      return runFor.apply(asked.getName());
+      String name, Function<String, CatalogCommand.Builder> command) {
+    if (view.catalog().group(name) != null) {
+      return run(command.apply(name));
     }
-    return access
-        .catchUp()
-        .thenCompose(applied -> {
-          List<CatalogGroup> rows = view.catalog().groupOrShards(asked.getName());
-          if (rows.isEmpty()) {
-            throw new NodeException(Status.INVALID_NODE, CatalogCommands.noGroup(asked.getName()));
-          }
-          return CompletableFuture.allOf(
-              rows.stream()
-                  .map(CatalogGroup::getName)
-                  .map(runFor)
-                  .toArray(CompletableFuture<?>[]::new));
-        });
+    return toUser(
+        access
+            .catchUp()
+            .thenCompose(_ -> {
+              List<CatalogGroup> rows = view.catalog().groupOrShards(name);
+              if (rows.isEmpty()) {
+                throw new NodeException(Status.INVALID_NODE, CatalogCommands.noGroup(name));
+              }
+              return Completions.allOf(
+                  rows.stream().map(row -> access.run(command.apply(row.getName()))));
+            }));
   }
 
   @Override
   public CompletableFuture<Void> preferZone(String name, Optional<String> zone) {
-    CatalogGroup.Builder asked = CatalogGroup.newBuilder().setName(GroupCreation.checkName(name));
-    zone.ifPresent(given -> asked.setPreferredZone(Catalog.checkName("the name of a zone", given)));
-    return toUser(runForEach(asked.build(), CatalogCommand.Builder::setPreferZone));
+    GroupCreation.checkName(name);
+    String wanted = zone.map(given -> Catalog.checkName("the name of a zone", given)).orElse("");
+    CatalogGroup asked = CatalogGroup.newBuilder().setPreferredZone(wanted).build();
+    return runForEach(
+        name, each -> CatalogCommand.newBuilder().setPreferZone(asked.toBuilder().setName(each)));
   }
 
   @Override
@@ -270,23 +253,17 @@ final class CatalogCalls implements Catalog {
             ? Optional.of("the name \"" + name + "\" is that of a shard. Choose another name")
             : ShardNames.conflict(view.catalog(), name);
     if (conflict.isPresent()) {
-      return CompletableFuture.failedFuture(new NodeException(Status.CONFLICT, conflict.get()));
+      return Completions.failed(Status.CONFLICT, conflict.get());
     }
+    String label = view.labels().ofGroup(id);
     if (group == null || !group.view().membership().contains(view.self())) {
-      return CompletableFuture.failedFuture(
-          new NodeException(
-              Status.INVALID_NODE,
-              String.format(
-                  "Node %s is not a member of a static group %s",
-                  view.selfLabel(), view.labels().ofGroup(id))));
+      return Completions.failed(
+          Status.INVALID_NODE,
+          "Node " + view.selfLabel() + " is not a member of a static group " + label);
     }
     if (!group.options().useMaster() || !group.options().forwardToMaster()) {
-      return CompletableFuture.failedFuture(
-          new NodeException(
-              Status.CONFLICT,
-              "Group "
-                  + view.labels().ofGroup(id)
-                  + " needs GroupOptions.useMaster and forwardToMaster"));
+      return Completions.failed(
+          Status.CONFLICT, "Group " + label + " needs GroupOptions.useMaster and forwardToMaster");
     }
     GroupView replica = group.view();
     List<Integer> members = Members.idsOf(replica.membership());
@@ -339,34 +316,26 @@ final class CatalogCalls implements Catalog {
     if (view.catalog().node(to) == null || CatalogState.holds(group, to)) {
       return;
     }
+    String target = "node " + view.labels().ofNode(to);
     if (!view.works(to)) {
-      throw notMoved(
-          group,
-          "node "
-              + view.labels().ofNode(to)
-              + " is down, or cannot write its log. Choose another node");
+      throw notMoved(group, target + " is down, or cannot write its log. Choose another node");
     }
     if (!view.facts(group).hasMajority()) {
       throw notMoved(group, "it has no majority. Start its members, or recover it");
     }
     CatalogMove change = CatalogMove.newBuilder().setFrom(move.getFrom()).setTo(to).build();
-    if (view.catalog().allows(group, change, member -> true)
-        && !view.catalog()
-            .allows(group, change, member -> view.replica(member, group.getId()).votes())) {
+    if (!view.catalog().allows(group, change, _ -> true)) {
+      return; // The catalog refuses the move, and names the reason.
+    }
+    if (!view.catalog().allows(group, change, node -> view.replica(node, group.getId()).votes())) {
       throw notMoved(
           group,
-          "node "
-              + view.labels().ofNode(to)
-              + " is a witness, and fewer than two full replicas would work. Start its"
-              + " members");
+          target + " is a witness, and fewer than two full replicas would work. Start its members");
     }
     Remainder remainder = view.afterMove(group, change);
-    Optional<String> obstacle =
-        remainder
-            .obstacle(view.stepOf(change))
-            .map(reason -> remainder.explain(reason, view.labels()));
-    if (obstacle.isPresent() && view.catalog().allows(group, change, member -> true)) {
-      throw notMoved(group, obstacle.get());
+    Optional<Remainder.Reason> obstacle = remainder.obstacle(view.stepOf(change));
+    if (obstacle.isPresent()) {
+      throw notMoved(group, remainder.explain(obstacle.get(), view.labels()));
     }
   }
 

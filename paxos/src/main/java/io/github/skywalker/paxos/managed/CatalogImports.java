@@ -20,10 +20,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The part of the catalog in the creation of groups from a state. Rule G31. Thread: any. */
-public record CatalogImports(Set<String> types, ClusterView view, CatalogAccess access) {
+public record CatalogImports(ClusterView view, CatalogAccess access) {
 
   /** Returns the members that the groups have, or would get now. */
   public CompletableFuture<List<ImportedGroup>> plan(ImportStep step) {
+    Set<String> types = view.options().groupTypes().keySet();
     if (!view.isWitness(view.self()) && !types.contains(step.getType())) {
       throw new NodeException(
           Status.INVALID_NODE,
@@ -38,7 +39,7 @@ public record CatalogImports(Set<String> types, ClusterView view, CatalogAccess 
   public CompletableFuture<Integer> create(ImportStep step) {
     return access
         .loaded()
-        .thenCompose(loaded -> access.submit(command(step)))
+        .thenCompose(_ -> access.submit(command(step)))
         .thenApply(CatalogResult::getGroup);
   }
 
@@ -64,7 +65,6 @@ public record CatalogImports(Set<String> types, ClusterView view, CatalogAccess 
     return row != null && FirstStates.hasBegunFrom(row, state) ? row : null;
   }
 
-  /** Returns whether an id belongs to the managed groups. */
   public boolean isManaged(int group) {
     return view.catalog().isManaged(group);
   }

@@ -13,23 +13,18 @@ import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.messages.MessageCalls;
 import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
-import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.KeptReplica;
 import io.github.skywalker.proto.Purpose;
 import io.github.skywalker.proto.RecoverGroup;
-import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.RunLoop;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -46,16 +41,10 @@ final class GroupEndings {
   private static final long FIRST_PAUSE_NANOS = 2_000_000;
   private static final int MAX_UNCONFIRMED = 1_000;
 
-  private final RunLoop loop;
-  private final Clock clock;
-  private final long leaseNanos;
   private final ClusterView view;
   private final CatalogAccess access;
   private final Surveys surveys;
   private final OwedMessages owed;
-
-  /** The waits that pause between two surveys. */
-  private final Set<Ending> pausing = new LinkedHashSet<>();
 
   /** The deleted groups whose end this node has not seen in time, by name. Thread: any. */
   private final Map<String, List<EndedGroup>> unconfirmed =
@@ -67,24 +56,16 @@ final class GroupEndings {
   /** The number of deletions and recoveries that all running nodes have known. */
   private volatile long knownRemovals = -1;
 
-  GroupEndings(
-      NodeResources resources,
-      ClusterView view,
-      CatalogAccess access,
-      Surveys surveys,
-      MessageCalls calls) {
-    this.loop = resources.loops().ofManagement();
-    this.clock = resources.clock();
-    this.leaseNanos = resources.options().lease().toNanos();
+  GroupEndings(ClusterView view, CatalogAccess access, Surveys surveys, MessageCalls calls) {
     this.view = view;
     this.access = access;
     this.surveys = surveys;
-    this.owed = new OwedMessages(resources, view, surveys, calls);
+    this.owed = new OwedMessages(view, surveys, calls);
   }
 
   private <T extends @Nullable Object> CompletableFuture<T> whenCurrent(
       Supplier<CompletableFuture<T>> step) {
-    return access.catchUp().thenComposeAsync(applied -> step.get(), loop);
+    return access.catchUp().thenComposeAsync(applied -> step.get(), view.loop());
   }
 
   /* Recovery. */
@@ -215,7 +196,8 @@ final class GroupEndings {
 
   /** The groups for which the name of a deletion may stand. */
   enum Meaning {
-    GROUP_OR_MARKED_SHARDS,
+    /** A group, or else the shards whose rows state that purpose. */
+    GROUP,
     SHARDS
   }
 
@@ -225,7 +207,7 @@ final class GroupEndings {
     return access
         .catchUp()
         .exceptionallyCompose(failure -> refuseDeletion(name, failure))
-        .thenComposeAsync(applied -> deleteNow(name, meaning, dropsMessages, stopped), loop);
+        .thenComposeAsync(applied -> deleteNow(name, meaning, dropsMessages, stopped), view.loop());
   }
 
   /** Turns a timeout before the deletion into a refusal, unless an earlier call has deleted. */
@@ -273,7 +255,7 @@ final class GroupEndings {
                         && (view.facts(row).hasMajority()
                             || row.getMembersList().stream().noneMatch(stopped::contains)))
                 .toList();
-    return forAll(rows, row -> requireReachable(row, stopped))
+    return Completions.allOf(rows.stream().map(row -> requireReachable(row, stopped)))
         .thenCompose(reachable -> owed.settle(senders))
         .thenCompose(settled -> access.submit(command))
         .thenCompose(done ->
@@ -303,11 +285,6 @@ final class GroupEndings {
     }
   }
 
-  private static <T> CompletableFuture<Void> forAll(
-      List<T> groups, Function<T, CompletableFuture<Void>> call) {
-    return CompletableFuture.allOf(groups.stream().map(call).toArray(CompletableFuture<?>[]::new));
-  }
-
   /** Another call may have given the name to new groups, whose members are unknown here. */
   private List<EndedGroup> ended(String name, List<CatalogGroup> rows, List<Integer> deleted) {
     Map<Integer, CatalogGroup> known = Maps.uniqueIndex(rows, CatalogGroup::getId);
@@ -319,15 +296,14 @@ final class GroupEndings {
   /** A repetition of the call waits again, although the catalog no longer has the name. */
   private CompletableFuture<Void> awaitDeletion(
       String name, List<EndedGroup> groups, Set<Integer> stopped) {
-    return forAll(groups, group -> awaitEnd(group, stopped::contains))
+    return Completions.allOf(groups.stream().map(group -> awaitEnd(group, stopped::contains)))
         .whenComplete((ended, failure) -> {
           var _ = failure == null ? unconfirmed.remove(name) : unconfirmed.put(name, groups);
         });
   }
 
   private EndedGroup onAllNodes(String name, int group) {
-    List<Integer> nodes = new ArrayList<>();
-    view.catalog().nodes().forEach(node -> nodes.add(node.getMember().getNode()));
+    List<Integer> nodes = view.catalog().nodes().map(node -> node.getMember().getNode()).toList();
     return new EndedGroup(group, name, nodes, 1);
   }
 
@@ -420,7 +396,7 @@ final class GroupEndings {
    */
   private CompletableFuture<Void> awaitEnd(EndedGroup group, IntPredicate hasStopped) {
     Ending ending = new Ending(group, hasStopped);
-    loop.execute(ending::look);
+    view.loop().execute(ending::look);
     return ending.done;
   }
 
@@ -429,7 +405,7 @@ final class GroupEndings {
     private final EndedGroup group;
     private final IntPredicate hasStopped;
     private final long catalogInstance = view.catalogUpTo();
-    private final long began = clock.nanos();
+    private final long began = view.now();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private long pauseNanos = FIRST_PAUSE_NANOS;
 
@@ -438,32 +414,29 @@ final class GroupEndings {
       this.hasStopped = hasStopped;
     }
 
-    void resume() {
-      if (pausing.remove(this)) {
-        look();
-      }
+    void look() {
+      var _ = surveys.of(List.of(group.surveyed(view.runningIds()))).whenComplete(this::judge);
     }
 
-    void look() {
-      var _ =
-          surveys
-              .of(List.of(group.surveyed(view.runningIds())))
-              .whenComplete((seen, failure) -> {
-                String obstacle =
-                    failure != null
-                        ? ExceptionText.rawMessage(Throwables.getRootCause(failure))
-                        : obstacle(seen);
-                if (obstacle == null) {
-                  done.complete(null);
-                } else if (surveys.isStopped()
-                    || clock.nanos() - began > CatalogAccess.TIMEOUT.toNanos()) {
-                  giveUp(obstacle);
-                } else {
-                  pausing.add(this);
-                  loop.at(clock.nanos() + pauseNanos, this::resume);
-                  pauseNanos = Math.min(2 * pauseNanos, leaseNanos / 8);
-                }
-              });
+    private void judge(Sightings seen, @Nullable Throwable failure) {
+      String obstacle =
+          failure != null
+              ? ExceptionText.rawMessage(Throwables.getRootCause(failure))
+              : obstacle(seen);
+      if (obstacle == null) {
+        done.complete(null);
+      } else if (surveys.isStopped() || view.now() - began > CatalogAccess.TIMEOUT.toNanos()) {
+        done.completeExceptionally(
+            new NodeException(
+                Status.TIMEOUT,
+                String.format(
+                    "the catalog has ended group %s (\"%s\"), but that group may still answer"
+                        + " requests: %s",
+                    group.id(), group.name(), obstacle)));
+      } else {
+        var _ = surveys.pause(pauseNanos).thenRun(this::look);
+        pauseNanos = Math.min(2 * pauseNanos, view.leaseNanos() / 8);
+      }
     }
 
     private @Nullable String obstacle(Sightings seen) {
@@ -474,7 +447,7 @@ final class GroupEndings {
               ? seen.hasEnded(node, group.id(), catalogInstance)
               : hasStopped.test(node));
       boolean isPatient =
-          clock.nanos() - began < leaseNanos
+          view.now() - began < view.leaseNanos()
               && Stream.concat(open.stream(), view.runningIds().stream())
                   .anyMatch(
                       node -> seen.runs(node) && !seen.hasEnded(node, group.id(), catalogInstance));
@@ -485,24 +458,5 @@ final class GroupEndings {
               + " left to do"
           : null;
     }
-
-    private void giveUp(String obstacle) {
-      done.completeExceptionally(
-          new NodeException(
-              Status.TIMEOUT,
-              "the catalog has ended group "
-                  + group.id()
-                  + " (\""
-                  + group.name()
-                  + "\"), but that group may still answer requests: "
-                  + obstacle));
-    }
-  }
-
-  /** Fails the calls that wait for other nodes. Thread: management loop. */
-  void stop() {
-    surveys.stop();
-    owed.stop();
-    List.copyOf(pausing).forEach(Ending::resume);
   }
 }

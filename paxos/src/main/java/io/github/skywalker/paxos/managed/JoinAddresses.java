@@ -5,9 +5,8 @@ import com.google.common.net.InetAddresses;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.network.Network;
-import io.github.skywalker.paxos.runtime.NodeResources;
-import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.RunLoop;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.runtime.Completions;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
@@ -23,19 +22,17 @@ final class JoinAddresses {
   private record Found(List<Address> addresses, long digest, long since) {}
 
   private final ManagedOptions options;
+  private final ClusterView view;
   private final Network network;
-  private final RunLoop loop;
-  private final Clock clock;
   private final Address own;
   private volatile Found found;
 
-  JoinAddresses(NodeResources resources, Network network) {
-    this.options = resources.options().managed().orElseThrow();
+  JoinAddresses(ClusterView view, Network network) {
+    this.view = view;
+    this.options = view.options();
     this.network = network;
-    this.loop = resources.loops().ofManagement();
-    this.clock = resources.clock();
-    this.own = Address.of(resources.options().self());
-    this.found = new Found(options.join(), 0, clock.nanos());
+    this.own = Address.of(view.resources().options().self());
+    this.found = new Found(options.join(), 0, view.now());
   }
 
   /** Returns the present addresses. The future is completed by the management loop. */
@@ -43,18 +40,8 @@ final class JoinAddresses {
     if (!options.ephemeral()) {
       return CompletableFuture.completedFuture(options.join());
     }
-    List<CompletableFuture<List<Address>>> names =
-        options.join().stream().map(network::resolve).toList();
-    return CompletableFuture.allOf(names.toArray(CompletableFuture<?>[]::new))
-        .thenApplyAsync(
-            resolved ->
-                note(
-                    names.stream()
-                        .flatMap(name -> inOwnFamily(name.join()).stream())
-                        .distinct()
-                        .sorted(Comparator.comparing(Address::toString))
-                        .toList()),
-            loop);
+    return Completions.results(options.join().stream().map(network::resolve))
+        .thenApplyAsync(this::note, view.loop());
   }
 
   /** A name may have an IPv4 and an IPv6 address for each node, which listens on one of them. */
@@ -67,13 +54,19 @@ final class JoinAddresses {
     return address.host().indexOf(':') >= 0;
   }
 
-  private List<Address> note(List<Address> addresses) {
+  private List<Address> note(List<List<Address>> ofNames) {
+    List<Address> addresses =
+        ofNames.stream()
+            .flatMap(all -> inOwnFamily(all).stream())
+            .distinct()
+            .sorted(Comparator.comparing(Address::toString))
+            .toList();
     long digest =
         Hashing.farmHashFingerprint64()
             .hashString(addresses.toString(), StandardCharsets.UTF_8)
             .asLong();
     if (digest != found.digest) {
-      found = new Found(addresses, digest, clock.nanos());
+      found = new Found(addresses, digest, view.now());
     }
     return addresses;
   }
@@ -91,7 +84,7 @@ final class JoinAddresses {
 
   /** Whether the addresses have been the same for the founding delay. */
   boolean areSteady() {
-    return clock.nanos() - found.since >= options.foundingDelay().toNanos();
+    return view.now() - found.since >= options.foundingDelay().toNanos();
   }
 
   int count() {

@@ -5,7 +5,6 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.storage.node.NodeDirectory;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -71,8 +70,8 @@ public final class JoinedCluster {
   }
 
   /** Stores that the node has taken over its replicas. Thread: as for {@link #join}. */
-  void tookOver() {
-    store(Objects.requireNonNull(card).toBuilder().clearIsNew().build());
+  void tookOver() throws IOException {
+    write(Objects.requireNonNull(card).toBuilder().clearIsNew().build());
   }
 
   /** Returns the image that must replace the catalog before it is opened; null if there is none. */
@@ -81,16 +80,8 @@ public final class JoinedCluster {
   }
 
   /** Stores that the catalog was replaced. Thread: the one that writes the data directory. */
-  void replaced() {
-    store(Objects.requireNonNull(card));
+  void replaced() throws IOException {
+    write(Objects.requireNonNull(card));
     replacement = null;
-  }
-
-  private void store(NodeCard next) {
-    try {
-      write(next);
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    }
   }
 }

@@ -8,25 +8,25 @@ import com.google.common.collect.Multiset;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ManagedOptions;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
-import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.Network.AddressSource;
 import io.github.skywalker.paxos.managed.catalog.CatalogCommands;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
-import io.github.skywalker.paxos.managed.catalog.Members;
 import io.github.skywalker.paxos.managed.placement.WitnessBounds;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.OlderCluster;
 import io.github.skywalker.paxos.runtime.StaticFounding;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.proto.PlacedNode;
 import io.github.skywalker.storage.node.NodeDirectory;
-import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.OptionNames;
 import io.github.skywalker.util.RunLoop;
@@ -93,8 +93,10 @@ final class Joining {
   private final Newcomers newcomers;
   private final ClusterChoice choice = new ClusterChoice();
   private final RunLoop loop;
-  private final Clock clock;
+
+  /** Called once with the card of the cluster, also after a restart. */
   private final Consumer<NodeCard> joined;
+
   private final long delayNanos;
   private final boolean mayFound;
   private final FoundingOrder order;
@@ -121,21 +123,15 @@ final class Joining {
 
   private volatile String waitsFor = "it has not asked the join addresses yet";
 
-  /**
-   * Creates the search of a node.
-   *
-   * @param joined called once with the card of the cluster, also after a restart
-   */
   Joining(
-      NodeResources resources,
       JoinedCluster cluster,
       Network network,
       ClusterView view,
       Newcomers newcomers,
       Consumer<NodeCard> joined) {
-    ManagedOptions options = resources.options().managed().orElseThrow();
-    this.resources = resources;
-    this.addresses = new JoinAddresses(resources, network);
+    ManagedOptions options = view.options();
+    this.resources = view.resources();
+    this.addresses = new JoinAddresses(view, network);
     this.self =
         PlacedNode.newBuilder()
             .setMember(MessageCodec.write(resources.options().self()))
@@ -147,14 +143,13 @@ final class Joining {
     this.network = network;
     this.view = view;
     this.newcomers = newcomers;
-    this.loop = resources.loops().ofManagement();
-    this.clock = resources.clock();
+    this.loop = view.loop();
     this.joined = joined;
     this.delayNanos = options.foundingDelay().toNanos();
     this.mayFound = options.mayFound().orElseGet(resources.options()::mayFound);
-    this.order = new FoundingOrder(clock, delayNanos);
+    this.order = new FoundingOrder(view::now, delayNanos);
     this.reportedAt =
-        clock.nanos() - REPORT_NANOS + (delayNanos == 0 ? MAX_ROUND_NANOS : delayNanos / 2);
+        view.now() - REPORT_NANOS + (delayNanos == 0 ? MAX_ROUND_NANOS : delayNanos / 2);
   }
 
   PlacedNode self() {
@@ -180,8 +175,7 @@ final class Joining {
       return CompletableFuture.completedFuture(cluster.id());
     }
     if (isStopped) {
-      return CompletableFuture.failedFuture(
-          new NodeException(Status.STOPPED, "this node has stopped; " + waitsFor));
+      return Completions.failed(Status.STOPPED, "this node has stopped; " + waitsFor);
     }
     CompletableFuture<String> result = new CompletableFuture<>();
     loop.execute(() -> {
@@ -238,7 +232,7 @@ final class Joining {
    */
   private List<io.github.skywalker.proto.Member> contacts() {
     List<CatalogNode> running = new ArrayList<>(view.runningNodes().toList());
-    Collections.rotate(running, (int) (clock.nanos() / periodNanos() % CatalogCommands.MAX_NODES));
+    Collections.rotate(running, (int) (view.now() / periodNanos() % CatalogCommands.MAX_NODES));
     CatalogGroup catalog = view.catalog().group(Catalog.GROUP);
     return running.stream()
         .map(CatalogNode::getMember)
@@ -266,7 +260,7 @@ final class Joining {
     Call call = lastCall;
     if (knowsCluster) {
       return "it knows of an existing cluster";
-    } else if (call != null && clock.nanos() - call.nanos() < delayNanos) {
+    } else if (call != null && view.now() - call.nanos() < delayNanos) {
       return "the node of an existing cluster at "
           + call.from()
           + " calls it. If that is its cluster, its join addresses must lead there";
@@ -312,7 +306,7 @@ final class Joining {
     } else if (isFounder(caller) || !(self.getEphemeral() || caller.getNode().getEphemeral())) {
       join(caller);
     } else { // The caller may have meant a former node at this address. Rule J11.
-      lastCall = new Call(Address.of(Members.read(caller.getNode().getMember())), clock.nanos());
+      lastCall = new Call(Address.of(Members.read(caller.getNode().getMember())), view.now());
     }
   }
 
@@ -355,7 +349,7 @@ final class Joining {
       isResolving = true;
       var _ = addresses.find().thenAccept(this::call);
     }
-    loop.at(clock.nanos() + periodNanos(), this::call);
+    view.after(periodNanos(), this::call);
   }
 
   private void call(List<Address> present) {
@@ -384,45 +378,42 @@ final class Joining {
         network
             .visit(address, card())
             .whenCompleteAsync((card, failure) -> openCalls.remove(address), loop)
-            .thenAcceptAsync(
-                card -> {
-                  if (card.getClusterId().equals(cluster.id()) && isValid(card)) {
-                    nodeAt.put(address, card.getNode().getMember().getNode());
-                    learnAddresses(card);
-                  } else if (!card.getClusterId().isEmpty() && warned.add(address)) {
-                    log.error(
-                        "The node at the join address {} belongs to another cluster than this node."
-                            + " The two refuse each other. Unless a name still lists an outdated"
-                            + " address, correct {}, or empty the data directories of the wrong"
-                            + " cluster.",
-                        address,
-                        OptionNames.of("ManagedOptions.join"));
-                  }
-                },
-                loop);
+            .thenAcceptAsync(card -> invited(address, card), loop);
+  }
+
+  private void invited(Address address, NodeCard card) {
+    if (card.getClusterId().equals(cluster.id()) && isValid(card)) {
+      nodeAt.put(address, card.getNode().getMember().getNode());
+      learnAddresses(card);
+    } else if (!card.getClusterId().isEmpty() && warned.add(address)) {
+      log.error(
+          "The node at the join address {} belongs to another cluster than this node. The two"
+              + " refuse each other. Unless a name still lists an outdated address, correct {}, or"
+              + " empty the data directories of the wrong cluster.",
+          address,
+          OptionNames.of("ManagedOptions.join"));
+    }
   }
 
   /** Asks all join addresses at once. A cluster is founded only from the answers of one round. */
   private void askAll(List<Address> present) {
     isAsking = true;
     Round round = new Round();
-    CompletableFuture<?>[] visits =
-        present.stream().map(round::ask).toArray(CompletableFuture<?>[]::new);
-    RunLoop.Timer early = loop.at(clock.nanos() + CHOICE_NANOS, round::chooseEarly);
+    CompletableFuture<Void> visits = Completions.allOf(present.stream().map(round::ask));
+    RunLoop.Timer early = view.after(CHOICE_NANOS, round::chooseEarly);
     var _ =
-        CompletableFuture.allOf(visits)
-            .thenRunAsync(
-                () -> {
-                  early.cancel();
-                  isAsking = false;
-                  round.end();
-                },
-                loop);
+        visits.thenRunAsync(
+            () -> {
+              early.cancel();
+              isAsking = false;
+              round.end();
+            },
+            loop);
   }
 
   /** The answers of all join addresses to one card of this node. */
   private final class Round {
-    private final long began = clock.nanos();
+    private final long began = view.now();
     private final NodeCard own = card();
     private final SortedMap<Integer, NodeCard> empty = new TreeMap<>();
 
@@ -484,7 +475,7 @@ final class Joining {
 
     /** Joins the cluster that has answered, if it is the own one. Returns any doubt of that. */
     private @Nullable String choose() {
-      ClusterChoice.Choice made = choice.choose(ofClusters, clock.nanos());
+      ClusterChoice.Choice made = choice.choose(ofClusters, view.now());
       NodeCard card = made.card();
       if (card != null) {
         join(card);
@@ -507,7 +498,7 @@ final class Joining {
       }
       unanswered =
           silent.isEmpty() ? null : "its join address " + silent.get(0) + " has not answered";
-      boolean isFresh = clock.nanos() - began < Math.max(delayNanos, MAX_ROUND_NANOS);
+      boolean isFresh = view.now() - began < Math.max(delayNanos, MAX_ROUND_NANOS);
       // Only the lowest id founds, so that there is one cluster. Rule J3.
       if (obstacles.isEmpty() && isFresh && empty.firstKey() == resources.nodeId()) {
         found(empty.values());
@@ -528,8 +519,8 @@ final class Joining {
 
   private void report(String reason) {
     waitsFor = reason;
-    if (cluster.card() == null && !isStoring && clock.nanos() - reportedAt >= REPORT_NANOS) {
-      reportedAt = clock.nanos();
+    if (cluster.card() == null && !isStoring && view.now() - reportedAt >= REPORT_NANOS) {
+      reportedAt = view.now();
       String line =
           "Node {} has no cluster yet, and asks its join addresses for one. Their state: {}.";
       if (mayFound) {
@@ -568,30 +559,23 @@ final class Joining {
       return;
     }
     isStoring = true;
-    resources
-        .loops()
-        .background()
-        .execute(() -> {
-          try {
-            cluster.join(
-                card.toBuilder().clearObstacle().setIsNew(!isFounder(card)).build(),
-                Math.min(card.getFormat(), allowedFormat()));
-            log.info(
-                "Node {} has joined the cluster {}.",
-                resources.options().self(),
-                card.getClusterId());
-            loop.execute(() -> joined.accept(card));
-          } catch (IOException failed) {
-            // The file may be written, so this process must not join another cluster.
-            waitsFor =
-                "the data directory cannot be written; repair the cause, and restart the node";
-            log.error(
-                "Node {} cannot join its cluster: {}.",
-                resources.options().self(),
-                waitsFor,
-                failed);
-            loop.execute(this::stop);
-          }
-        });
+    resources.loops().background().execute(() -> store(card));
+  }
+
+  /** Thread: background loop. */
+  private void store(NodeCard card) {
+    Member node = resources.options().self();
+    try {
+      cluster.join(
+          card.toBuilder().clearObstacle().setIsNew(!isFounder(card)).build(),
+          Math.min(card.getFormat(), allowedFormat()));
+      log.info("Node {} has joined the cluster {}.", node, card.getClusterId());
+      loop.execute(() -> joined.accept(card));
+    } catch (IOException failed) {
+      // The file may be written, so this process must not join another cluster.
+      waitsFor = "the data directory cannot be written; repair the cause, and restart the node";
+      log.error("Node {} cannot join its cluster: {}.", node, waitsFor, failed);
+      loop.execute(this::stop);
+    }
   }
 }

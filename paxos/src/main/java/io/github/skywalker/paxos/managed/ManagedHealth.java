@@ -9,10 +9,8 @@ import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Layouts;
 import io.github.skywalker.paxos.managed.moves.FailedReplicas;
-import io.github.skywalker.paxos.managed.requests.NearestReplicas;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Tenure;
 import io.github.skywalker.proto.CatalogGroup;
-import io.github.skywalker.util.Clock;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -24,9 +22,6 @@ import org.jspecify.annotations.Nullable;
  * Describes the state of the managed layer, for the health of the node and the layout. Thread: any.
  */
 final class ManagedHealth implements HealthCheck.Managed {
-  private final Clock clock;
-  private final ManagementLoop management;
-  private final NearestReplicas nearest;
   private final ClusterView view;
   private final ManagedNode parts;
 
@@ -35,11 +30,7 @@ final class ManagedHealth implements HealthCheck.Managed {
    */
   private final boolean isConverting;
 
-  ManagedHealth(
-      Clock clock, ManagedNode parts, ManagementLoop management, NearestReplicas nearest) {
-    this.clock = clock;
-    this.management = management;
-    this.nearest = nearest;
+  ManagedHealth(ManagedNode parts) {
     this.parts = parts;
     this.view = parts.view;
     this.isConverting = parts.cluster.card() == null && !parts.groups.present().isEmpty();
@@ -51,7 +42,7 @@ final class ManagedHealth implements HealthCheck.Managed {
         ? null
         : Stream.of(
                 parts.drain.obstacle(),
-                management.whyNotStarted(),
+                parts.management.whyNotStarted(),
                 parts.arrival.obstacle(),
                 parts.required.obstacle())
             .filter(Objects::nonNull)
@@ -104,7 +95,7 @@ final class ManagedHealth implements HealthCheck.Managed {
 
   @Override
   public boolean cannotOpen() {
-    return management.hasStarted() && !parts.openFailures.isEmpty();
+    return parts.management.hasStarted() && !parts.openFailures.isEmpty();
   }
 
   @Override
@@ -116,13 +107,13 @@ final class ManagedHealth implements HealthCheck.Managed {
     steps.putAll(parts.tasks.failures());
     steps.forEach((key, why) -> found.add(why, key < 0 ? Catalog.GROUP : key));
     Stream.of(
-            isConverting ? management.whyNotStarted() : null,
+            isConverting ? parts.management.whyNotStarted() : null,
             parts.outages.held(),
             parts.registration.warning())
         .forEach(why -> found.add(why, Catalog.GROUP));
     FailedReplicas.report(view.catalog()).forEach((group, why) -> found.add(why, group));
-    Stream.concat(parts.typeVersions.warnings().stream(), parts.removal.warning().stream())
-        .forEach(each -> each.groups().forEach(group -> found.add(each.reason(), group)));
+    parts.typeVersions.addWarnings(found);
+    parts.removal.addWarnings(found);
     return found.list();
   }
 
@@ -130,7 +121,7 @@ final class ManagedHealth implements HealthCheck.Managed {
   Layout layout(Layouts layouts, Collection<CatalogGroup> shown) {
     List<String> notes =
         Stream.of(
-                Stream.of(management.whyNotStarted(), parts.outages.held()),
+                Stream.of(parts.management.whyNotStarted(), parts.outages.held()),
                 layouts.notesOnSpace(shown),
                 FailedReplicas.report(view.catalog()).values().stream())
             .flatMap(part -> part)
@@ -140,7 +131,7 @@ final class ManagedHealth implements HealthCheck.Managed {
         parts.cluster.id(),
         shown,
         notes,
-        nearest.zones().all(),
-        node -> parts.outages.absenceOf(node, clock.nanos()));
+        parts.nearest.zones().all(),
+        node -> parts.outages.absenceOf(node, view.now()));
   }
 }

@@ -2,8 +2,6 @@ package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
-import io.github.skywalker.api.ManagedOptions;
-import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.Visitors;
 import io.github.skywalker.network.requests.Requester;
@@ -42,8 +40,7 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.NodeCard;
-import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.RunLoop;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,16 +56,20 @@ import java.util.function.Supplier;
  * <p>Thread: any.
  */
 public final class ManagedNode implements Visitors {
+  public final HealthCheck.Managed health;
+  public final RoutedCalls requests;
+  public final Catalog catalog;
+  public final CatalogImports imports;
+
   // The parts that the loop, the health and the messages share.
   final CatalogMachine machine;
   final ClusterView view;
+  final NearestReplicas nearest;
   final FeedRequests feedRequests;
   final Couriers couriers;
   final ShardSplits splits;
-  final SplitCalls splitCalls;
   final NodeRouters routers;
   final FormerVotes votes;
-  final GroupEndings endings;
   final Registration registration;
   final Arrival arrival;
   final SelfDrain drain;
@@ -87,13 +88,9 @@ public final class ManagedNode implements Visitors {
   final JoinedCluster cluster;
   final Surveys surveys;
   final NewGroups newGroups;
+  final ManagementLoop management;
 
-  private final RunLoop loop;
-  private final ManagementLoop management;
-  private final ManagedHealth health;
-  private final RoutedCalls requests;
-  private final CatalogCalls calls;
-  private final CatalogImports imports;
+  private final GroupEndings endings;
 
   /**
    * Creates the stage, which does nothing before {@link #start}.
@@ -115,83 +112,60 @@ public final class ManagedNode implements Visitors {
       Consumer<MasterPreferences> balancer) {
     this.groups = groups;
     this.cluster = cluster;
-    NodeOptions options = resources.options();
-    ManagedOptions managed = options.managed().orElseThrow();
-    this.loop = resources.loops().ofManagement();
-    Clock clock = resources.clock();
     this.machine =
         new CatalogMachine(
             resources.nodeId(), resources.world().disk(), this::checkSoon, resources.changes());
     this.view = new ClusterView(resources, machine::state, groups, facts, attributes);
     resources.labels().use(new CatalogLabels(machine::state));
     groups.use(new FactsInCatalog(view, this::onSealed));
-
-    NearestReplicas nearest = new NearestReplicas(view, links);
-    this.feedRequests = new FeedRequests(resources, view, nearest);
-    this.newGroups = new NewGroups(view, clock, this::awaitKnownDeletions);
-    RequestServer server = new RequestServer(resources, view, nearest, feedRequests, newGroups);
+    this.nearest = new NearestReplicas(view, links);
+    this.feedRequests = new FeedRequests(view, nearest);
+    this.newGroups = new NewGroups(view, this::awaitKnownDeletions);
+    RequestServer server = new RequestServer(view, nearest, feedRequests, newGroups);
     this.routers = new NodeRouters(resources, network, view, server, results);
-    this.loading = new CatalogLoading(resources);
+    this.loading = new CatalogLoading(resources.clock());
     CatalogAccess access = new CatalogAccess(view, routers.ofCatalog(), loading);
-
-    this.tasks =
-        new Tasks(loop, clock, options.lease().dividedBy(2), this::checkSoon, resources.labels());
+    Duration pause = resources.options().lease().dividedBy(2);
+    this.tasks = new Tasks(view.loop(), view::now, pause, this::checkSoon, view.labels());
     MessageCalls betweenGroups = routers.messageCalls(RoutedCalls.DEFAULT_TIMEOUT);
     this.couriers = new Couriers(resources, view, access, betweenGroups);
-    this.splits = new ShardSplits(resources, view, access);
-    this.outages = new Outages(view, options);
-    this.typeVersions = new TypeVersions(view, facts.peers());
-    this.planner = new Planner(resources, view, machine, outages, typeVersions, tasks, access);
-    this.preferences = new PreferenceWatch(view, options.lease().toNanos(), balancer);
-    this.removal = new ReplicaRemoval(resources, groups);
+    this.splits = new ShardSplits(view, access);
+    this.outages = new Outages(view);
+    this.typeVersions = new TypeVersions(view);
+    this.planner = new Planner(view, machine, outages, typeVersions, tasks, access);
+    this.preferences = new PreferenceWatch(view, balancer);
+    this.removal = new ReplicaRemoval(view, groups);
     this.openFailures = new OpenFailures(view);
-    this.votes = new FormerVotes(resources, network, view, groups);
+    this.votes = new FormerVotes(network, view, groups);
     this.replicas =
         new LocalReplicas(
-            resources,
-            view,
-            groups,
-            tasks,
-            access,
-            removal,
-            typeVersions,
-            openFailures,
-            votes,
-            this::listen);
-    this.surveys = new Surveys(resources, network, view, access, replicas::isOpening);
-    this.endings = new GroupEndings(resources, view, access, surveys, betweenGroups);
-    this.splitCalls = new SplitCalls(resources, view, access, surveys);
-    Newcomers newcomers = new Newcomers(resources, view);
-    this.joining = new Joining(resources, cluster, network, view, newcomers, this::joined);
-
-    this.registration =
-        new Registration(
-            resources,
-            joining.self(),
-            view,
-            tasks,
-            access,
-            new SizeReports(options, view, groups, tasks, access),
-            typeVersions);
-    this.arrival = new Arrival(resources, cluster, view, tasks, access, replicas, informedPeers);
-    this.drain = new SelfDrain(resources, view, newcomers);
-    this.required = new RequiredGroups(managed.requiredGroups(), view, outages);
-    this.management = new ManagementLoop(resources, network, this);
-    this.health = new ManagedHealth(clock, this, management, nearest);
-    this.calls =
+            view, groups, tasks, access, removal, typeVersions, openFailures, votes, this::listen);
+    this.surveys = new Surveys(network, view, access, replicas::isOpening);
+    this.endings = new GroupEndings(view, access, surveys, betweenGroups);
+    Newcomers newcomers = new Newcomers(view);
+    this.joining = new Joining(cluster, network, view, newcomers, this::joined);
+    SizeReports sizes = new SizeReports(view, groups, tasks, access);
+    this.registration = new Registration(joining.self(), view, tasks, access, sizes, typeVersions);
+    this.arrival = new Arrival(cluster, view, tasks, access, replicas, informedPeers);
+    this.drain = new SelfDrain(view, newcomers);
+    this.required = new RequiredGroups(view, outages);
+    this.management = new ManagementLoop(network, this);
+    ManagedHealth checks = new ManagedHealth(this);
+    CatalogCalls calls =
         new CatalogCalls(
-            resources,
             view,
             access,
             endings,
-            splitCalls,
-            new Sources(resources, view, checkpoints),
-            new LossSurvey(loop, view, access, betweenGroups),
+            new SplitCalls(view, access, surveys),
+            new Sources(view, checkpoints),
+            new LossSurvey(view.loop(), view, access, betweenGroups),
             joining,
             newGroups,
-            health);
-    this.imports = new CatalogImports(managed.groupTypes().keySet(), view, access);
-    this.requests = new RoutedCalls(resources, view, routers, calls);
+            checks);
+    this.health = checks;
+    this.catalog = calls;
+    this.imports = new CatalogImports(view, access);
+    this.requests = new RoutedCalls(view, routers, calls);
   }
 
   /* The inputs of the loop, for the parts that are created before it. */
@@ -216,19 +190,17 @@ public final class ManagedNode implements Visitors {
     management.joined(card);
   }
 
-  /* Access to the parts. */
+  /* The start and the end. */
 
   /** Begins to look for the cluster, or opens the replicas of a node that has joined it before. */
   public void start() {
     management.start();
   }
 
-  /** See {@link SelfDrain#begin}. */
   public CompletableFuture<Void> drain() {
     return drain.begin();
   }
 
-  /** See {@link SelfDrain#lookedAt}. */
   public long drainLookedAt() {
     return drain.lookedAt();
   }
@@ -238,30 +210,14 @@ public final class ManagedNode implements Visitors {
     return management.stop();
   }
 
-  public RoutedCalls requests() {
-    return requests;
-  }
-
-  public HealthCheck.Managed health() {
-    return health;
-  }
-
-  public CatalogImports imports() {
-    return imports;
-  }
-
-  public Catalog catalog() {
-    return calls;
-  }
-
   /* Messages. Thread: network loop. */
 
   /** Takes requests, surveys or answers of another node. */
   public void receivedFromNode(int node, Envelope message) {
     if (FormerVotes.isFor(message)) {
-      loop.execute(() -> votes.received(node, message));
+      view.loop().execute(() -> votes.received(node, message));
     } else if (message.hasSurvey() || message.hasSurveyAnswer()) {
-      loop.execute(() -> surveys.received(node, message));
+      view.loop().execute(() -> surveys.received(node, message));
     } else {
       routers.received(node, message);
     }

@@ -13,21 +13,18 @@ import io.github.skywalker.paxos.controllers.health.SizeCheck;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.CatalogMachine;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
-import io.github.skywalker.paxos.managed.catalog.Members;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
-import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.NodeCard;
-import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,16 +53,11 @@ final class ManagementLoop {
     STARTED
   }
 
-  private final RunLoop loop;
-  private final Executor background;
-  private final Clock clock;
   private final long periodNanos;
-  private final Duration catchUpTime;
   private final Network network;
   private final SizeCheck size = new SizeCheck();
   private final ManagedNode parts;
   private final ClusterView view;
-  private final Executor heartbeatLoop;
   private final MasterListener masterListener =
       (MasterListener & LibraryCallback) (id, master) -> checkSoon();
   private final MembershipListener membershipListener =
@@ -86,15 +78,10 @@ final class ManagementLoop {
 
   private volatile Phase phase = Phase.REPLAYING;
 
-  ManagementLoop(NodeResources resources, Network network, ManagedNode parts) {
-    this.loop = resources.loops().ofManagement();
-    this.background = resources.loops().background();
-    this.clock = resources.clock();
-    this.periodNanos = resources.options().heartbeatPeriod().toNanos() / 2;
+  ManagementLoop(Network network, ManagedNode parts) {
+    this.periodNanos = parts.view.resources().options().heartbeatPeriod().toNanos() / 2;
     this.pauseNanos = periodNanos / 10;
-    this.catchUpTime = resources.options().lease().multipliedBy(2);
     this.network = network;
-    this.heartbeatLoop = resources.loops().ofHeartbeats();
     this.parts = parts;
     this.view = parts.view;
   }
@@ -104,10 +91,12 @@ final class ManagementLoop {
    * Thread: any.
    */
   void start() {
-    loop.execute(() -> {
-      parts.joining.start();
-      checkPeriodically();
-    });
+    view.loop().execute(this::begin);
+  }
+
+  private void begin() {
+    parts.joining.start();
+    checkPeriodically();
   }
 
   /** Begins no further steps. The future completes when that is so. Thread: any. */
@@ -118,13 +107,12 @@ final class ManagementLoop {
           parts.joining.stop();
           parts.tasks.stop();
           parts.loading.stop();
-          parts.endings.stop();
+          parts.surveys.stop();
           parts.splits.stop();
-          parts.splitCalls.stop();
           parts.votes.stop();
           parts.newGroups.stop();
         },
-        loop);
+        view.loop());
   }
 
   void joined(NodeCard card) {
@@ -150,28 +138,27 @@ final class ManagementLoop {
   void checkSoon() {
     if (isCheckDue.compareAndSet(false, true)) {
       // The pause collects the changes of many groups.
-      loop.at(
-          clock.nanos() + pauseNanos,
-          () -> {
-            isCheckDue.set(false);
-            long began = clock.nanos();
-            check();
-            long pause = PAUSE_FACTOR * (clock.nanos() - began);
-            pauseNanos = Math.max(periodNanos / 10, Math.min(periodNanos, pause));
-          });
+      view.after(pauseNanos, this::checkAfterChange);
     }
+  }
+
+  private void checkAfterChange() {
+    isCheckDue.set(false);
+    long began = view.now();
+    check();
+    pauseNanos = Math.clamp(PAUSE_FACTOR * (view.now() - began), periodNanos / 10, periodNanos);
   }
 
   private void checkPeriodically() {
     if (!isStopped) {
-      loop.at(clock.nanos() + periodNanos, this::checkPeriodically);
+      view.after(periodNanos, this::checkPeriodically);
       parts.loading.expire(() -> String.valueOf(whyNotStarted()));
       check();
     }
   }
 
   private void check() {
-    parts.newGroups.check(clock.nanos(), parts.replicas::awaitsOpening);
+    parts.newGroups.check(view.now(), parts.replicas::awaitsOpening);
     CatalogGroup row = view.catalog().group(Catalog.GROUP);
     Group catalog = view.local(Catalog.GROUP);
     if (isStopped || row == null) {
@@ -186,21 +173,12 @@ final class ManagementLoop {
       parts.tasks.run(
           Catalog.GROUP,
           "Opening the catalog",
-          () ->
-              parts.replicas.open(
-                  row,
-                  group ->
-                      group
-                          .machine(parts.machine)
-                          .maxProposalBytes(CATALOG_COMMAND_BYTES)
-                          .checkpointInstances(CATALOG_CHECKPOINT_INSTANCES)
-                          .keptInstances(CATALOG_CHECKPOINT_INSTANCES)
-                          .balanceMaster(false)));
+          () -> parts.replicas.open(row, this::configureCatalog));
       return;
     }
     replayUpTo = replayUpTo < 0 ? catalog.view().chosenUpTo() : replayUpTo;
     if (catalog.applier().appliedUpTo() >= replayUpTo) {
-      long now = clock.nanos();
+      long now = view.now();
       parts.loading.loaded();
       parts.routers.checkCopy(row);
       connect();
@@ -223,6 +201,15 @@ final class ManagementLoop {
     }
   }
 
+  private void configureCatalog(GroupOptions.Builder group) {
+    group
+        .machine(parts.machine)
+        .maxProposalBytes(CATALOG_COMMAND_BYTES)
+        .checkpointInstances(CATALOG_CHECKPOINT_INSTANCES)
+        .keptInstances(CATALOG_CHECKPOINT_INSTANCES)
+        .balanceMaster(false);
+  }
+
   private CompletableFuture<Void> replaceCatalog(ByteString image) {
     List<Member> founders =
         Objects.requireNonNull(parts.cluster.card()).getFoundersList().stream()
@@ -231,7 +218,8 @@ final class ManagementLoop {
     return parts
         .groups
         .replaceCatalog(Membership.founding(founders), CatalogMachine.FILE, image.toByteArray())
-        .thenRunAsync(parts.cluster::replaced, background);
+        .thenCompose(
+            _ -> Completions.run(view.resources().loops().background(), parts.cluster::replaced));
   }
 
   /** Connects to all nodes of the catalog. */
@@ -247,7 +235,7 @@ final class ManagementLoop {
         told.remove(id); // It registers again, or is forgotten when it is down.
       } else {
         network.forget(id);
-        heartbeatLoop.execute(() -> view.peers().removed(id));
+        view.resources().loops().ofHeartbeats().execute(() -> view.peers().removed(id));
       }
     }
   }
@@ -266,13 +254,13 @@ final class ManagementLoop {
     var _ =
         catalog
             .reads()
-            .libraryBarrier(catchUpTime)
+            .libraryBarrier(Duration.ofNanos(2 * view.leaseNanos()))
             .whenCompleteAsync(
                 (applied, failure) -> {
                   phase = Phase.OPENING;
                   check();
                 },
-                loop);
+                view.loop());
   }
 
   /** Returns why the node has not started; null if it has. Thread: any. */

@@ -1,9 +1,6 @@
 package io.github.skywalker.paxos.managed;
 
-import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
-import io.github.skywalker.paxos.runtime.NodeResources;
-import io.github.skywalker.util.Clock;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +16,6 @@ final class Newcomers {
   private static final int PARTS_OF_DRAIN = 3;
 
   private final ClusterView view;
-  private final Clock clock;
   private final boolean isEphemeral;
   private final long patienceNanos;
 
@@ -29,12 +25,10 @@ final class Newcomers {
   /** Changed only with the lock of {@code this}. */
   private volatile boolean isClosed;
 
-  Newcomers(NodeResources resources, ClusterView view) {
-    ManagedOptions options = resources.options().managed().orElseThrow();
+  Newcomers(ClusterView view) {
     this.view = view;
-    this.clock = resources.clock();
-    this.isEphemeral = options.ephemeral();
-    this.patienceNanos = options.drainTimeout().toNanos() / PARTS_OF_DRAIN;
+    this.isEphemeral = view.options().ephemeral();
+    this.patienceNanos = view.options().drainTimeout().toNanos() / PARTS_OF_DRAIN;
   }
 
   /** Returns why no node may join the cluster through this one now; null if one may. */
@@ -53,7 +47,7 @@ final class Newcomers {
   synchronized void expect(int node) {
     if (isEphemeral && !isClosed) {
       forgetSettled();
-      visitedAt.put(node, clock.nanos());
+      visitedAt.put(node, view.now());
     }
   }
 
@@ -72,7 +66,7 @@ final class Newcomers {
   }
 
   private void forgetSettled() {
-    long now = clock.nanos();
+    long now = view.now();
     visitedAt
         .entrySet()
         .removeIf(visit -> isRegistered(visit.getKey()) || now - visit.getValue() >= patienceNanos);

@@ -9,16 +9,14 @@ import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.messages.MessageCalls;
-import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.SurveyAnswer.SentBacklog;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,22 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: management loop.
  */
-final class OwedMessages {
+record OwedMessages(ClusterView view, Surveys surveys, MessageCalls calls) {
   private static final long PAUSE_NANOS = 50_000_000;
   private static final int FORMAT_WITH_SEALS = 9;
-
-  private final NodeResources resources;
-  private final ClusterView view;
-  private final Surveys surveys;
-  private final MessageCalls calls;
-  private final Set<Runnable> pauses = new LinkedHashSet<>();
-
-  OwedMessages(NodeResources resources, ClusterView view, Surveys surveys, MessageCalls calls) {
-    this.resources = resources;
-    this.view = view;
-    this.surveys = surveys;
-    this.calls = calls;
-  }
 
   /** Describes a replica for a survey; empty if it has no feed. */
   static Optional<SentBacklog> backlogOf(@Nullable Group group) {
@@ -62,7 +47,7 @@ final class OwedMessages {
    * @param groups is asked before each attempt, because a split may replace a shard meanwhile
    */
   CompletableFuture<Void> settle(Supplier<List<CatalogGroup>> groups) {
-    return look(groups, resources.clock().nanos() + CatalogAccess.TIMEOUT.toNanos());
+    return look(groups, view.now() + CatalogAccess.TIMEOUT.toNanos());
   }
 
   private boolean maySend(CatalogGroup row) {
@@ -89,22 +74,16 @@ final class OwedMessages {
     return surveys
         .of(rows)
         .thenCompose(seen ->
-            first(
-                    rows,
-                    row ->
-                        CompletableFuture.completedFuture(
-                            beginning.contains(row)
-                                ? Optional.of("does not serve yet after a split")
-                                : obstacle(row, seen)))
-                .thenCompose(known ->
-                    known.isPresent()
-                        ? CompletableFuture.completedFuture(known)
-                        : first(rows, row -> seal(row, seen))))
+            rows.stream()
+                .flatMap(row -> named(row, obstacle(row, seen, beginning.contains(row))))
+                .findFirst()
+                .map(known -> CompletableFuture.completedFuture(Optional.of(known)))
+                .orElseGet(() -> sealAll(rows, seen)))
         .thenComposeAsync(
             obstacle -> {
               if (obstacle.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
-              } else if (surveys.isStopped() || resources.clock().nanos() - deadline >= 0) {
+              } else if (surveys.isStopped() || view.now() - deadline >= 0) {
                 throw new NodeException(
                     Status.UNAVAILABLE,
                     "nothing was deleted: "
@@ -112,25 +91,25 @@ final class OwedMessages {
                         + ". Repeat the call later. To drop the messages that wait, call"
                         + " Catalog.forceDeleteGroup, or run: skywalker delete-group NAME --force");
               }
-              return pause().thenCompose(over -> look(groups, deadline));
+              return surveys.pause(PAUSE_NANOS).thenCompose(over -> look(groups, deadline));
             },
-            resources.loops().ofManagement());
+            view.loop());
   }
 
-  private static CompletableFuture<Optional<String>> first(
-      List<CatalogGroup> rows, Function<CatalogGroup, CompletableFuture<Optional<String>>> check) {
-    CompletableFuture<Optional<String>> first = CompletableFuture.completedFuture(Optional.empty());
-    for (CatalogGroup row : rows) {
-      first =
-          first.thenCombine(
-              check.apply(row),
-              (earlier, own) ->
-                  earlier.or(() -> own.map(text -> "the group \"" + row.getName() + "\" " + text)));
+  private CompletableFuture<Optional<String>> sealAll(List<CatalogGroup> rows, Sightings seen) {
+    return Completions.results(
+            rows.stream().map(row -> seal(row, seen).thenApply(why -> named(row, why))))
+        .thenApply(all -> all.stream().flatMap(each -> each).findFirst());
+  }
+
+  private static Stream<String> named(CatalogGroup row, Optional<String> obstacle) {
+    return obstacle.stream().map(text -> "the group \"" + row.getName() + "\" " + text);
+  }
+
+  private Optional<String> obstacle(CatalogGroup row, Sightings seen, boolean isBeginning) {
+    if (isBeginning) {
+      return Optional.of("does not serve yet after a split");
     }
-    return first;
-  }
-
-  private Optional<String> obstacle(CatalogGroup row, Sightings seen) {
     List<Integer> holders =
         seen.holders(row.getId()).stream().filter(node -> !view.isWitness(node)).toList();
     if (!holders.isEmpty() && holders.stream().noneMatch(at -> seen.hasOpened(at, row.getId()))) {
@@ -147,9 +126,8 @@ final class OwedMessages {
         || !seen.hasMajority(row)) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    boolean seals = resources.storage().directory().finalizedFormat() >= FORMAT_WITH_SEALS;
     return calls
-        .awaited(row.getId(), seals)
+        .awaited(row.getId(), view.hasFinalized(FORMAT_WITH_SEALS))
         .thenApply(target -> target.map(OwedMessages::waitingFor))
         .exceptionally(failure ->
             Optional.of(
@@ -160,18 +138,5 @@ final class OwedMessages {
 
   private static String waitingFor(String target) {
     return "has messages to \"" + target.replaceAll("\\p{Cc}", "?") + "\" that have no reply yet";
-  }
-
-  private CompletableFuture<Void> pause() {
-    CompletableFuture<Void> over = new CompletableFuture<>();
-    Runnable end = () -> over.complete(null);
-    pauses.add(end);
-    resources.loops().ofManagement().at(resources.clock().nanos() + PAUSE_NANOS, end);
-    return over.thenRun(() -> pauses.remove(end));
-  }
-
-  /** Fails the calls that wait. The surveys must have stopped. */
-  void stop() {
-    List.copyOf(pauses).forEach(Runnable::run);
   }
 }

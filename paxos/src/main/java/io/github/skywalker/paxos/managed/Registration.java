@@ -38,7 +38,6 @@ final class Registration {
   /** It takes them again at this part. */
   private static final double AMPLE_FILES = 0.8;
 
-  private final NodeResources resources;
   private final PlacedNode self;
   private final ClusterView view;
   private final Tasks tasks;
@@ -54,7 +53,6 @@ final class Registration {
   private volatile boolean lacksFiles;
 
   Registration(
-      NodeResources resources,
       PlacedNode self,
       ClusterView view,
       Tasks tasks,
@@ -62,7 +60,6 @@ final class Registration {
       SizeReports sizes,
       TypeVersions versions) {
     this.versions = versions;
-    this.resources = resources;
     this.self = self;
     this.view = view;
     this.tasks = tasks;
@@ -74,55 +71,39 @@ final class Registration {
   boolean check(CatalogNode.Departure departure, long now) {
     measure(now);
     CatalogNode row = view.catalog().node(view.self());
+    CatalogCommand.Builder command = CatalogCommand.newBuilder();
     if (row == null || !isCurrent(row)) {
-      tasks.run(
-          Tasks.REGISTER,
-          "Registering this node in the catalog",
-          () -> catalog.submit(CatalogCommand.newBuilder().setRegister(self)));
+      submit("Registering this node in the catalog", command.setRegister(self));
     } else if (row.getDeparture() != departure) {
       CatalogPlan.Builder plan = CatalogPlan.newBuilder();
       plan.addDeparturesBuilder().setMember(self.getMember()).setDeparture(departure);
-      tasks.run(
-          Tasks.REGISTER,
-          "Reporting to the catalog whether this node stays",
-          () -> catalog.submit(CatalogCommand.newBuilder().setPlan(plan)));
-    } else if (!isReported(row, room())) {
-      CatalogNode space = room();
-      tasks.run(
-          Tasks.REGISTER,
-          "Reporting the free space to the catalog",
-          () -> catalog.submit(CatalogCommand.newBuilder().setSpace(space)));
+      submit("Reporting to the catalog whether this node stays", command.setPlan(plan));
+    } else if (row.getLacksSpace() != (lacksSpace || lacksFiles)
+        || row.getLacksFiles() != lacksFiles) {
+      command
+          .getSpaceBuilder()
+          .setMember(self.getMember())
+          .setLacksSpace(lacksSpace || lacksFiles)
+          .setLacksFiles(lacksFiles);
+      submit("Reporting the free space to the catalog", command);
     } else {
-      reportMachines(row);
+      reportMachines(versions.unreported(row));
     }
     return row != null;
   }
 
-  private CatalogNode room() {
-    return CatalogNode.newBuilder()
-        .setMember(self.getMember())
-        .setLacksSpace(lacksSpace || lacksFiles)
-        .setLacksFiles(lacksFiles)
-        .build();
+  private void submit(String description, CatalogCommand.Builder command) {
+    tasks.run(Tasks.REGISTER, description, () -> catalog.submit(command));
   }
 
-  private static boolean isReported(CatalogNode row, CatalogNode room) {
-    return row.getLacksSpace() == room.getLacksSpace()
-        && row.getLacksFiles() == room.getLacksFiles();
-  }
-
-  private void reportMachines(CatalogNode row) {
-    List<TypeMachines> changed = versions.unreported(row);
+  private void reportMachines(List<TypeMachines> changed) {
     if (changed.isEmpty()) {
       tasks.settled(Tasks.REGISTER);
       return;
     }
-    CatalogNode.Builder machines =
-        CatalogNode.newBuilder().setMember(self.getMember()).addAllTypes(changed);
-    tasks.run(
-        Tasks.REGISTER,
-        "Reporting the versions of machines to the catalog",
-        () -> catalog.submit(CatalogCommand.newBuilder().setMachines(machines)));
+    CatalogCommand.Builder command = CatalogCommand.newBuilder();
+    command.getMachinesBuilder().setMember(self.getMember()).addAllTypes(changed);
+    submit("Reporting the versions of machines to the catalog", command);
   }
 
   /** Whether the catalog describes this process, and gives it replicas unless it is drained. */
@@ -141,6 +122,7 @@ final class Registration {
 
   /** A disk is full if the log cannot make another file. It has room again if two files fit. */
   private void measure(long now) {
+    NodeResources resources = view.resources();
     NodeOptions options = resources.options();
     if (measuredAt != null && now - measuredAt < options.lease().toNanos() / 4) {
       return;

@@ -5,17 +5,20 @@ import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.moves.Outages;
 import io.github.skywalker.proto.CatalogGroup;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** See {@link io.github.skywalker.api.ManagedOptions#requiredGroups}. Thread: any. */
-record RequiredGroups(Collection<String> names, ClusterView view, Outages outages) {
+record RequiredGroups(ClusterView view, Outages outages) {
 
   /** Returns why the node is not ready; null if all groups exist and have a majority. */
   @Nullable String obstacle() {
-    return names.stream().map(this::obstacleOf).filter(Objects::nonNull).findFirst().orElse(null);
+    return view.options().requiredGroups().stream()
+        .map(this::obstacleOf)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
   }
 
   private @Nullable String obstacleOf(String name) {

@@ -1,14 +1,11 @@
 package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.api.GroupHandle;
-import io.github.skywalker.api.ProposeCallback;
-import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.api.Shards;
 import io.github.skywalker.network.feed.FeedCalls;
 import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.RequestSender;
 import io.github.skywalker.network.shards.Handles;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.feed.StaticFeeds;
@@ -19,22 +16,21 @@ import io.github.skywalker.proto.CatalogGroup;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** Passes the calls of the application on a managed node to its routers. Thread: any. */
 public final class RoutedCalls {
   /** The timeout of requests to a group whose options this node does not have. */
-  static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+  public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
   private final ClusterView view;
   private final NodeRouters routers;
   private final RoutedFeeds feeds;
   private final Handles handles;
 
-  RoutedCalls(NodeResources resources, ClusterView view, NodeRouters routers, CatalogCalls calls) {
+  RoutedCalls(ClusterView view, NodeRouters routers, CatalogCalls calls) {
     this.view = view;
     this.routers = routers;
-    this.feeds = createFeeds(resources);
+    this.feeds = createFeeds(view.resources());
     this.handles =
         new Handles(
             routers.sender(),
@@ -69,34 +65,12 @@ public final class RoutedCalls {
     return group != Catalog.GROUP && view.catalog().isManaged(group);
   }
 
-  /** See {@link io.github.skywalker.api.Node#propose}. */
-  public void propose(int group, byte[] value, ProposeOptions how, ProposeCallback callback) {
-    routers.sender().propose(GroupKey.of(group), value, how, DEFAULT_TIMEOUT, callback);
+  public RequestSender sender() {
+    return routers.sender();
   }
 
-  /** See {@link io.github.skywalker.api.LocalReplica#hasRoom}. */
-  public boolean hasRoom(int group) {
-    return routers.sender().hasRoom(GroupKey.of(group));
-  }
-
-  /** See {@link io.github.skywalker.api.LocalReplica#awaitRoom}. */
-  public CompletableFuture<Void> awaitRoom(int group) {
-    return routers.sender().awaitRoom(GroupKey.of(group));
-  }
-
-  /** Returns a future that the callback of a routed proposal will complete. */
-  public <T> CompletableFuture<T> newFuture(int group) {
-    return routers.sender().newFuture(GroupKey.of(group));
-  }
-
-  /** See {@link io.github.skywalker.api.Node#group}. */
-  public GroupHandle group(String name) {
-    return handles.group(name);
-  }
-
-  /** See {@link io.github.skywalker.api.Node#shards}. */
-  public Shards shards(String name) {
-    return handles.shards(name);
+  public Handles handles() {
+    return handles;
   }
 
   /** Returns a running full member of a managed group; this node if it is one, or knows none. */
@@ -112,20 +86,13 @@ public final class RoutedCalls {
   /** See {@link io.github.skywalker.api.Node#query}. */
   public CompletableFuture<byte[]> query(
       int group, OptionalInt machine, byte[] question, ReadConsistency consistency) {
+    GroupKey key = GroupKey.of(group);
+    Group own = view.local(group);
+    Duration timeout = own == null ? DEFAULT_TIMEOUT : own.options().proposeTimeout();
     return routers
         .sender()
-        .routerOf(GroupKey.of(group))
-        .query(
-            GroupKey.of(group),
-            machine,
-            question,
-            consistency,
-            timeoutOf(view.local(group)),
-            () -> {});
-  }
-
-  private static Duration timeoutOf(@Nullable Group group) {
-    return group == null ? DEFAULT_TIMEOUT : group.options().proposeTimeout();
+        .routerOf(key)
+        .query(key, machine, question, consistency, timeout, () -> {});
   }
 
   /** Ends the requests of this node that wait. */

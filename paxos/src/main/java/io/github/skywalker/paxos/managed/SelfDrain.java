@@ -1,17 +1,13 @@
 package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.api.ManagedOptions;
-import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.moves.RescueWatch;
 import io.github.skywalker.paxos.managed.placement.Placement;
-import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.CatalogNode.Departure;
-import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.OptionNames;
-import io.github.skywalker.util.RunLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -35,12 +31,9 @@ final class SelfDrain {
 
   private static final Logger log = LoggerFactory.getLogger(SelfDrain.class);
 
-  private final NodeOptions nodeOptions;
   private final ManagedOptions options;
   private final ClusterView view;
   private final Newcomers newcomers;
-  private final RunLoop loop;
-  private final Clock clock;
   private final AtomicBoolean hasBegun = new AtomicBoolean();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private Departure departure = Departure.STAYS;
@@ -50,13 +43,10 @@ final class SelfDrain {
   /** Thread: any. */
   private volatile long lookedAt;
 
-  SelfDrain(NodeResources resources, ClusterView view, Newcomers newcomers) {
-    this.options = resources.options().managed().orElseThrow();
-    this.nodeOptions = resources.options();
+  SelfDrain(ClusterView view, Newcomers newcomers) {
+    this.options = view.options();
     this.view = view;
     this.newcomers = newcomers;
-    this.loop = resources.loops().ofManagement();
-    this.clock = resources.clock();
   }
 
   /** Completes when the node may close; at once unless it is ephemeral. Thread: any. */
@@ -64,12 +54,8 @@ final class SelfDrain {
     if (!options.ephemeral()) {
       ended.complete(null);
     } else if (hasBegun.compareAndSet(false, true)) {
-      long now = clock.nanos();
-      loop.execute(() -> {
-        watchAt = now;
-        reportAt = now;
-        look(now, new RescueWatch(view, nodeOptions));
-      });
+      long now = view.now();
+      view.loop().execute(() -> start(now));
     }
     return ended;
   }
@@ -89,11 +75,17 @@ final class SelfDrain {
     return hasBegun.get() ? "this node is closing, and moves its replicas away" : null;
   }
 
+  private void start(long now) {
+    watchAt = now;
+    reportAt = now;
+    look(now, new RescueWatch(view));
+  }
+
   private void look(long began, RescueWatch rescue) {
-    long now = clock.nanos();
+    long now = view.now();
     lookedAt = now;
     if (!newcomers.tryClose(now - began)) {
-      loop.at(now + LOOK_NANOS, () -> look(began, rescue));
+      view.loop().at(now + LOOK_NANOS, () -> look(began, rescue));
       return;
     }
     long timeout = options.drainTimeout().toNanos();
@@ -127,7 +119,7 @@ final class SelfDrain {
         reportAt = now + REPORT_NANOS;
         report(left, rescue.dependents(), now - began >= timeout, state.isPaused());
       }
-      loop.at(now + LOOK_NANOS, () -> look(began, rescue));
+      view.loop().at(now + LOOK_NANOS, () -> look(began, rescue));
     }
   }
 

@@ -28,7 +28,6 @@ final class Sightings {
   /** The highest instance of the catalog on each running node. */
   private final Map<Integer, Long> running = new TreeMap<>();
 
-  /** The replicas by group and node. */
   private final Table<Integer, Integer, SurveyAnswer.OpenReplica> replicas =
       TreeBasedTable.create();
 
@@ -100,7 +99,6 @@ final class Sightings {
                 .thenComparing(backlog -> !backlog.getIsHalted()));
   }
 
-  /** Returns the members of a group that vote. */
   List<Integer> voters(CatalogGroup row) {
     return replicasOf(row.getId()).stream()
         .filter(replica -> replica.isVoting() && row.getMembersList().contains(replica.nodeId()))

@@ -2,21 +2,21 @@ package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
-import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
-import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.KeptReplica;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Chooses the replicas that backups and recoveries read. Rule W8. Thread: any. */
-record Sources(NodeResources resources, ClusterView view, NodeCheckpoints checkpoints) {
+record Sources(ClusterView view, NodeCheckpoints checkpoints) {
 
   private static final int LOOKS_PER_LEASE = 40;
 
@@ -25,7 +25,7 @@ record Sources(NodeResources resources, ClusterView view, NodeCheckpoints checkp
    * master. So in a dispute, the backup of each node has its own state.
    */
   CompletableFuture<Catalog.Taken> checkpoint(int group) {
-    return checkpointBy(group, resources.clock().nanos() + resources.options().lease().toNanos());
+    return checkpointBy(group, view.now() + view.leaseNanos());
   }
 
   /** The members of a new group report their replicas only with their next heartbeats. */
@@ -35,42 +35,32 @@ record Sources(NodeResources resources, ClusterView view, NodeCheckpoints checkp
       return checkpoint(group, List.of(view.self()));
     }
     if (!view.facts(row).hasMajority()) {
-      long now = resources.clock().nanos();
+      long now = view.now();
       if (now - deadline < 0 && awaitsReport(row)) {
-        CompletableFuture<Void> later = new CompletableFuture<>();
-        long pause = resources.options().lease().toNanos() / LOOKS_PER_LEASE;
-        resources.loops().ofManagement().at(now + pause, () -> later.complete(null));
-        return later.thenCompose(due -> checkpointBy(group, deadline));
+        return Completions.at(view.loop(), now + view.leaseNanos() / LOOKS_PER_LEASE)
+            .thenCompose(due -> checkpointBy(group, deadline));
       }
-      return CompletableFuture.failedFuture(
-          new NodeException(
-              Status.UNAVAILABLE,
-              "no majority of its members "
-                  + view.labels().ofNodes(row.getMembersList())
-                  + " votes"));
+      List<String> members = view.labels().ofNodes(row.getMembersList());
+      return Completions.failed(
+          Status.UNAVAILABLE, "no majority of its members " + members + " votes");
     }
     int leader = view.leader(row);
     List<Integer> members = view.catalog().fullMembers(row);
-    return checkpoint(
-        group,
-        members.stream()
-            .sorted(
-                Comparator.<Integer, Boolean>comparing(node -> !view.replica(node, group).votes())
-                    .thenComparing(node -> node != view.self())
-                    .thenComparing(node -> !view.executes(node, group))
-                    .thenComparing(node -> node == leader))
-            .limit(
-                Math.max(
-                    1, members.stream().filter(node -> view.replica(node, group).votes()).count()))
-            .toList());
+    Predicate<Integer> votes = node -> view.replica(node, group).votes();
+    Comparator<Integer> best =
+        Comparator.comparing((Integer node) -> !votes.test(node))
+            .thenComparing(node -> node != view.self())
+            .thenComparing(node -> !view.executes(node, group))
+            .thenComparing(node -> node == leader);
+    long tried = Math.max(1, members.stream().filter(votes).count());
+    return checkpoint(group, members.stream().sorted(best).limit(tried).toList());
   }
 
   private boolean awaitsReport(CatalogGroup row) {
     return row.getMembersList().stream()
-        .anyMatch(node ->
-            view.isUp(node)
-                && !view.replica(node, row.getId()).isReported()
-                && !view.replica(node, row.getId()).hasFailed());
+        .filter(view::isUp)
+        .map(node -> view.replica(node, row.getId()))
+        .anyMatch(each -> !each.isReported() && !each.hasFailed());
   }
 
   private CompletableFuture<Catalog.Taken> checkpoint(int group, List<Integer> nodes) {

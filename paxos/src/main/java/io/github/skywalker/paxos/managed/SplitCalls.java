@@ -9,17 +9,13 @@ import io.github.skywalker.paxos.managed.catalog.CatalogLoading;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.ShardNames;
 import io.github.skywalker.paxos.protocol.heartbeats.Majority;
-import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.SplitOrder;
 import io.github.skywalker.proto.SplitStage;
 import io.github.skywalker.proto.SurveyAnswer;
-import io.github.skywalker.util.RunLoop;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -27,25 +23,10 @@ import java.util.concurrent.CompletableFuture;
  * Checks whether shards can be split, orders that in the catalog, and waits for the end. Thread:
  * any for the calls; their steps run on the management loop.
  */
-final class SplitCalls {
+record SplitCalls(ClusterView view, CatalogAccess access, Surveys surveys) {
 
   private static final int FORMAT_WITH_SPLITS = 9;
   private static final long POLL_NANOS = 50_000_000;
-
-  private final NodeResources resources;
-  private final ClusterView view;
-  private final CatalogAccess access;
-  private final Surveys surveys;
-  private final RunLoop loop;
-  private final Set<Runnable> pauses = new LinkedHashSet<>();
-
-  SplitCalls(NodeResources resources, ClusterView view, CatalogAccess access, Surveys surveys) {
-    this.resources = resources;
-    this.view = view;
-    this.access = access;
-    this.surveys = surveys;
-    this.loop = resources.loops().ofManagement();
-  }
 
   /** See {@link Catalog#splitShards}. */
   CompletableFuture<Integer> split(String name) {
@@ -56,7 +37,7 @@ final class SplitCalls {
               await(name, begun.count(), done);
               return done;
             },
-            loop);
+            view.loop());
   }
 
   private void await(String name, int count, CompletableFuture<Integer> done) {
@@ -68,29 +49,13 @@ final class SplitCalls {
     } else if (rows.stream().allMatch(row -> countOf(row) >= count && serves(row))) {
       done.complete(count);
     } else {
-      later(() -> await(name, count, done));
+      var _ = surveys.pause(POLL_NANOS).thenRun(() -> await(name, count, done));
     }
-  }
-
-  private void later(Runnable step) {
-    pauses.add(step);
-    loop.at(resources.clock().nanos() + POLL_NANOS, () -> resume(step));
-  }
-
-  private void resume(Runnable paused) {
-    if (pauses.remove(paused)) {
-      paused.run();
-    }
-  }
-
-  /** Fails the calls that wait. The surveys must have stopped. Thread: management loop. */
-  void stop() {
-    List.copyOf(pauses).forEach(this::resume);
   }
 
   /** See {@link Catalog#beginSplit}. */
   CompletableFuture<Catalog.Split> begin(String name, int count) {
-    return access.catchUp().thenComposeAsync(applied -> beginNow(name, count), loop);
+    return access.catchUp().thenComposeAsync(applied -> beginNow(name, count), view.loop());
   }
 
   private CompletableFuture<Catalog.Split> beginNow(String name, int count) {
@@ -120,7 +85,7 @@ final class SplitCalls {
     }
     requirePossible(name, rows, counts);
     SplitOrder order = SplitOrder.newBuilder().setName(name).setCount(present).build();
-    return checkNodes(name, rows, resources.clock().nanos() + CatalogAccess.TIMEOUT.toNanos())
+    return checkNodes(name, rows, view.now() + CatalogAccess.TIMEOUT.toNanos())
         .thenCompose(checked -> access.run(CatalogCommand.newBuilder().setSplit(order)))
         .thenApply(ordered -> progress);
   }
@@ -135,24 +100,20 @@ final class SplitCalls {
             String node = "on node " + view.labels().ofNode(each.getKey()) + ", ";
             if (!each.getValue().getSplitObstacle().isEmpty()) {
               throw refusal(Status.UNAVAILABLE, name, node + each.getValue().getSplitObstacle());
-            } else if (each.getValue().getIsOpeningShards()
-                && resources.clock().nanos() - deadline >= 0) {
+            } else if (each.getValue().getIsOpeningShards() && view.now() - deadline >= 0) {
               throw refusal(
                   Status.UNAVAILABLE, name, node + "a replica is not open. See: skywalker health");
             }
             isOpening |= each.getValue().getIsOpeningShards();
           }
-          if (!isOpening) {
-            return CompletableFuture.completedFuture(null);
-          }
-          CompletableFuture<Void> paused = new CompletableFuture<>();
-          later(() -> paused.complete(null));
-          return paused.thenCompose(over -> checkNodes(name, rows, deadline));
+          return isOpening
+              ? surveys.pause(POLL_NANOS).thenCompose(_ -> checkNodes(name, rows, deadline))
+              : CompletableFuture.completedFuture(null);
         });
   }
 
   private void requirePossible(String name, List<CatalogGroup> rows, List<Integer> counts) {
-    if (resources.storage().directory().finalizedFormat() < FORMAT_WITH_SPLITS) {
+    if (!view.hasFinalized(FORMAT_WITH_SPLITS)) {
       throw refusal(
           Status.CONFLICT, name, "the upgrade is not finalized. Run: skywalker finalize-upgrade");
     }

@@ -9,17 +9,17 @@ import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogLoading;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
-import io.github.skywalker.paxos.managed.catalog.Members;
 import io.github.skywalker.paxos.managed.splits.SplitObstacles;
 import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.paxos.runtime.Inquiries;
-import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Survey;
 import io.github.skywalker.proto.SurveyAnswer;
-import io.github.skywalker.util.RunLoop;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,37 +37,28 @@ final class Surveys {
   /** The most groups in one question, so that its answer fits into the smallest frame. */
   private static final int MAX_GROUPS = 200;
 
-  private final RunLoop loop;
   private final Inquiries.Timing timing;
   private final Network network;
   private final ClusterView view;
   private final CatalogAccess access;
+
+  /** Whether this node is opening a replica of a group. */
   private final IntPredicate isOpening;
+
   private final SplitObstacles splits;
   private final Inquiries<SurveyAnswer> inquiries;
+  private final Set<Runnable> pauses = new LinkedHashSet<>();
   private boolean isCatchingUp;
   private boolean isStopped;
 
-  /**
-   * Creates the surveys of a node.
-   *
-   * @param isOpening whether this node is opening a replica of a group
-   */
-  Surveys(
-      NodeResources resources,
-      Network network,
-      ClusterView view,
-      CatalogAccess access,
-      IntPredicate isOpening) {
-    this.loop = resources.loops().ofManagement();
-    long leaseNanos = resources.options().lease().toNanos();
-    this.timing = Inquiries.Timing.repeated(leaseNanos, leaseNanos / 4);
+  Surveys(Network network, ClusterView view, CatalogAccess access, IntPredicate isOpening) {
+    this.timing = Inquiries.Timing.repeated(view.leaseNanos(), view.leaseNanos() / 4);
     this.network = network;
     this.view = view;
     this.access = access;
     this.isOpening = isOpening;
-    this.splits = new SplitObstacles(resources, view);
-    this.inquiries = new Inquiries<>(loop, resources.clock(), resources.storage().boot());
+    this.splits = new SplitObstacles(view);
+    this.inquiries = new Inquiries<>(view.loop(), view::now, view.resources().storage().boot());
   }
 
   /**
@@ -153,7 +144,8 @@ final class Surveys {
     }
     if (view.catalogUpTo() < question.getCatalogUpTo() && !isCatchingUp) {
       isCatchingUp = true; // Otherwise a follower would learn only with the next heartbeat.
-      var _ = access.catchUp().whenCompleteAsync((upTo, failure) -> isCatchingUp = false, loop);
+      var _ =
+          access.catchUp().whenCompleteAsync((upTo, failure) -> isCatchingUp = false, view.loop());
     }
     network.send(
         node,
@@ -169,8 +161,8 @@ final class Surveys {
               || splits.isOpening(question.getSplitOf()));
       splits.ofShards(question.getSplitOf()).ifPresent(answer::setSplitObstacle);
     }
-    Set<Integer> running = new TreeSet<>(Set.of(view.self()));
-    view.runningNodes().forEach(node -> running.add(node.getMember().getNode()));
+    Set<Integer> running = new TreeSet<>(view.runningIds());
+    running.add(view.self());
     for (int node : running) {
       boolean isSelf = node == view.self();
       answer
@@ -179,14 +171,14 @@ final class Surveys {
           .setCatalogUpTo(
               isSelf ? view.catalogUpTo() : view.replica(node, Catalog.GROUP).chosenUpTo());
       for (int group : question.getGroupsList()) {
-        if ((isSelf && isOpening.test(group)) || view.replica(node, group).isReported()) {
-          ReplicaFacts replica = view.replica(node, group);
+        ReplicaFacts replica = view.replica(node, group);
+        if ((isSelf && isOpening.test(group)) || replica.isReported()) {
           SurveyAnswer.OpenReplica.Builder open =
               answer
                   .addReplicasBuilder()
                   .setGroup(group)
                   .setNode(node)
-                  .setIsOpening(!view.replica(node, group).isReported())
+                  .setIsOpening(!replica.isReported())
                   .setVotes(replica.votes())
                   .setChosenUpTo(replica.chosenUpTo())
                   .setDeletedUpTo(isSelf ? deletedByWitness(group) : 0);
@@ -204,6 +196,14 @@ final class Surveys {
     return own == null || !own.isWitness() ? 0 : own.readOnly().deletedUpTo();
   }
 
+  /** Completes after a pause between two surveys, or earlier at the {@link #stop}. */
+  CompletableFuture<Void> pause(long nanos) {
+    CompletableFuture<Void> over = Completions.at(view.loop(), view.now() + nanos);
+    Runnable end = () -> over.complete(null);
+    pauses.add(end);
+    return over.thenRun(() -> pauses.remove(end));
+  }
+
   boolean isStopped() {
     return isStopped;
   }
@@ -212,6 +212,7 @@ final class Surveys {
   void stop() {
     isStopped = true;
     inquiries.stopAll();
+    List.copyOf(pauses).forEach(Runnable::run);
   }
 
   private static NodeException closing() {

@@ -37,15 +37,13 @@ final class Trials {
   private final ClusterView view;
   private final LocalReplicas replicas;
   private final Tasks tasks;
+
+  /** The time after which a group without working members counts as broken. */
   private final long settlingNanos;
+
   private final Map<String, Trial> running = new HashMap<>();
   private final Set<String> passed = new HashSet<>();
 
-  /**
-   * Creates the trials of a node.
-   *
-   * @param settlingNanos the time after which a group without working members counts as broken
-   */
   Trials(ClusterView view, LocalReplicas replicas, Tasks tasks, long settlingNanos) {
     this.view = view;
     this.replicas = replicas;

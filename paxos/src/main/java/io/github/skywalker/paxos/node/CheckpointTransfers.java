@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.node;
 
 import io.github.skywalker.api.BackgroundJob;
-import io.github.skywalker.machine.space.MachineShare;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointFetcher;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointSender;
@@ -12,11 +11,9 @@ import io.github.skywalker.paxos.protocol.heartbeats.Participation;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.PacedQueue;
-import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
 import io.github.skywalker.proto.CheckpointOffer;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.PieceWanted;
-import io.github.skywalker.storage.LogStore;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -45,14 +42,13 @@ final class CheckpointTransfers {
   /** A checkpoint is worth renewing if its machines have deleted this part of its files. */
   private static final int OBSOLETE_PART = 4;
 
-  private final Loops loops;
-  private final LogStore log;
+  private final NodeResources resources;
   private final OutrunCopies outrun;
   private final PacedQueue receiving;
   private final FullDisks disks;
-  private final MachineShare machines;
+
+  /** Runs the tasks that send pieces, within the limit of bytes per second. */
   private final PacedQueue pace;
-  private final ChangedGroups changes;
 
   /** The fetchers that have had an offer, and may still be active. */
   private final Map<Group, CheckpointFetcher> fetchers = new LinkedHashMap<>();
@@ -75,21 +71,14 @@ final class CheckpointTransfers {
    */
   private int lastSender;
 
-  /**
-   * Creates the transfers of a node.
-   *
-   * @param pace runs the tasks that send pieces, within the limit of bytes per second
-   */
   CheckpointTransfers(
       NodeResources resources, PacedQueue pace, FullDisks disks, OutrunCopies outrun) {
-    this.log = resources.storage().log();
+    Loops loops = resources.loops();
+    this.resources = resources;
     this.outrun = outrun;
-    this.loops = resources.loops();
     this.receiving = new PacedQueue(loops.slowTasks(), resources.clock(), loops.work());
     this.disks = disks;
-    this.machines = resources.machineShare();
     this.pace = pace;
-    this.changes = resources.changes();
   }
 
   /** Receives a message from another node. Thread: any. */
@@ -138,14 +127,15 @@ final class CheckpointTransfers {
             && disks.spaceOf(from) != FullDisks.Space.AMPLE;
     long bytes = parts.sending().wanted(from, wanted, mayLackRoom);
     pace.sent(bytes);
-    if (bytes > 0 && log.cleanedUpTo(group.id()) > wanted.getName().getInstance()) {
+    if (bytes > 0
+        && resources.storage().log().cleanedUpTo(group.id()) > wanted.getName().getInstance()) {
       outrun.sent(group.id(), from, bytes, group.view().chosenUpTo());
     }
     CheckpointSpace space = parts.checkpoints().space();
     if (mayLackRoom && space.linkedBytes() > 0) {
-      machines.wantDeletedSpace();
+      resources.machineShare().wantDeletedSpace();
       if (space.obsoleteBytes() > space.linkedBytes() / OBSOLETE_PART) {
-        loops.ofGroup(group.id()).execute(parts.checkpoints()::renew);
+        resources.loops().ofGroup(group.id()).execute(parts.checkpoints()::renew);
       }
     }
   }
@@ -163,15 +153,15 @@ final class CheckpointTransfers {
       postponed.remove(group);
       offer(group, new Offer(from, message.getCheckpointOffer()));
     } else {
-      postponed.merge(
-          group,
-          new Offer(from, message.getCheckpointOffer()),
-          (earlier, later) ->
-              earlier.node == lastSender && later.node != lastSender ? earlier : later);
+      postponed.merge(group, new Offer(from, message.getCheckpointOffer()), this::preferred);
     }
     if (wasActive && !fetching.isActive()) {
       beginPostponed();
     }
+  }
+
+  private Offer preferred(Offer earlier, Offer later) {
+    return earlier.node == lastSender && later.node != lastSender ? earlier : later;
   }
 
   /** Answers the request of another node for a checkpoint. */
@@ -179,7 +169,7 @@ final class CheckpointTransfers {
     GroupCheckpointing parts = group.checkpointing();
     if (parts != null && instance > 0 && parts.offersStateTo(node)) {
       parts.sending().offer(node, instance);
-      loops.ofGroup(group.id()).execute(() -> parts.checkpoints().takeFrom(instance));
+      resources.loops().ofGroup(group.id()).execute(() -> parts.checkpoints().takeFrom(instance));
     }
   }
 
@@ -198,7 +188,7 @@ final class CheckpointTransfers {
     CheckpointFetcher fetching = Objects.requireNonNull(group.checkpointing()).fetching();
     fetching.offered(offer.node, offer.offer);
     fetchers.put(group, fetching);
-    changes.progressed(group.id());
+    resources.changes().progressed(group.id());
   }
 
   private boolean hasRoom() {

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.node;
 
+import static io.github.skywalker.paxos.runtime.Completions.failed;
+
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeException;
@@ -12,10 +14,12 @@ import io.github.skywalker.paxos.group.GroupOpener;
 import io.github.skywalker.paxos.group.HeartbeatState;
 import io.github.skywalker.paxos.group.proposals.ProposalCheck;
 import io.github.skywalker.paxos.group.services.NodeServices;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
@@ -36,6 +40,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,7 +96,6 @@ public final class GroupRegistry {
     return closed.compareAndSet(false, true);
   }
 
-  /** Returns whether the node is being closed. */
   public boolean isClosed() {
     return closed.get();
   }
@@ -121,7 +125,13 @@ public final class GroupRegistry {
     return found;
   }
 
-  /** Returns all groups that are open. */
+  /** Makes a call in a group. The future fails if it is not open, or the node is being closed. */
+  public <T extends @Nullable Object> CompletableFuture<T> call(
+      int group, Function<Group, CompletableFuture<T>> call) {
+    Group found = getUnlessClosed(group);
+    return found == null ? failed(Status.INVALID_NODE, notOpen(group)) : call.apply(found);
+  }
+
   public Collection<Group> all() {
     return open.values();
   }
@@ -131,7 +141,6 @@ public final class GroupRegistry {
     return stored;
   }
 
-  /** Returns the error message for a group that is not open. */
   public String notOpen(int group) {
     return ProposalCheck.notOpen(options.self().nodeId(), group, false, resources.labels())
         .detail();
@@ -168,13 +177,7 @@ public final class GroupRegistry {
     for (int i = 0; i < opened.size(); i++) {
       add(opened.get(i), wanted.get(i));
     }
-    whenChecked(
-        opened,
-        wanted,
-        () -> {
-          opened.forEach(this::start);
-          started.run();
-        });
+    startWhenChecked(opened, wanted, started);
   }
 
   /** Finds the groups in the log that the options do not name, unless they were removed. */
@@ -257,17 +260,19 @@ public final class GroupRegistry {
     group.start();
     group.announce();
     if (group.newMachines().isAnyNew()) {
-      long now = resources.clock().nanos();
-      resources
-          .loops()
-          .ofGroup(group.id())
-          .at(now + options.lease().toNanos(), group.newMachines()::ignoreSilent);
+      long due = resources.clock().nanos() + options.lease().toNanos();
+      resources.loops().ofGroup(group.id()).at(due, group.newMachines()::ignoreSilent);
     }
   }
 
-  /** Runs a task when the cluster is founded, and this node is checked. Rule S9. */
-  private void whenChecked(List<Group> opened, List<GroupOptions> theirs, Runnable then) {
-    resources.founding().whenAllowed(() -> check(opened, theirs, then));
+  /** Starts groups when the cluster is founded, and this node is checked. Rule S9. */
+  private void startWhenChecked(List<Group> opened, List<GroupOptions> theirs, Runnable started) {
+    Runnable start =
+        () -> {
+          opened.forEach(this::start);
+          started.run();
+        };
+    resources.founding().whenAllowed(() -> check(opened, theirs, start));
   }
 
   /** Runs a task when other nodes have had the chance to exclude this one. Rules S4, S5. */
@@ -285,8 +290,7 @@ public final class GroupRegistry {
 
   private Set<Integer> peersOf(Collection<Group> all) {
     Set<Integer> ids = new TreeSet<>();
-    all.forEach(
-        group -> group.view().membership().members().forEach(member -> ids.add(member.nodeId())));
+    all.forEach(group -> ids.addAll(Members.idsOf(group.view().membership())));
     ids.remove(options.self().nodeId());
     return ids;
   }
@@ -334,10 +338,8 @@ public final class GroupRegistry {
     try {
       requireOpenable(group.id());
     } catch (IOException refused) {
-      MachineLife.discard(
-          group.id(),
-          group.machines(),
-          resources.labels()); // The open group may have these options.
+      // The open group may have these options.
+      MachineLife.discard(group.id(), group.machines(), resources.labels());
       return CompletableFuture.failedFuture(refused);
     }
     MachineLife life = resources.machines().of(group);
@@ -352,7 +354,9 @@ public final class GroupRegistry {
     } finally {
       opening.complete(null);
     }
-    takePart(opened, group, () -> started.accept(opened));
+    peers.directory.addFounders(List.of(group));
+    add(opened, group);
+    startWhenChecked(List.of(opened), List.of(group), () -> started.accept(opened));
     return CompletableFuture.completedFuture(null);
   }
 
@@ -368,18 +372,6 @@ public final class GroupRegistry {
     if (excluded != null) {
       throw new IOException(excluded);
     }
-  }
-
-  private void takePart(Group opened, GroupOptions group, Runnable started) {
-    peers.directory.addFounders(List.of(group));
-    add(opened, group);
-    whenChecked(
-        List.of(opened),
-        List.of(group),
-        () -> {
-          start(opened);
-          started.run();
-        });
   }
 
   /**
@@ -401,54 +393,40 @@ public final class GroupRegistry {
    * Removes a group from this node; see {@link io.github.skywalker.api.NodeControl#removeGroup}.
    */
   public CompletableFuture<Void> remove(int group) {
-    Group found = getUnlessClosed(group);
-    if (found == null) {
-      return failed(Status.INVALID_NODE, notOpen(group));
-    }
-    if (found.view().needs(options.self().nodeId())) {
-      return failed(
-          Status.NOT_CAUGHT_UP,
-          "The members of group "
-              + resources.labels().ofGroup(group)
-              + " may still need the vote of node "
-              + resources.labels().ofNode(options.self().nodeId())
-              + " for its own removal. Try again when the group has chosen another value");
-    }
-    Optional<String> obstacle = found.copies().whyNotDeleted();
-    if (obstacle.isPresent()) {
+    return call(group, this::remove);
+  }
+
+  private CompletableFuture<Void> remove(Group group) {
+    String label = resources.labels().ofGroup(group.id());
+    if (group.view().needs(resources.nodeId())) {
       return failed(
           Status.NOT_CAUGHT_UP,
           String.format(
-              "Group %s is not removed, because %s",
-              resources.labels().ofGroup(group), obstacle.get()));
+              "The members of group %s may still need the vote of node %s for its own removal. Try"
+                  + " again when the group has chosen another value",
+              label, resources.selfLabel()));
     }
-    if (!forget(found)) {
-      return failed(Status.INVALID_NODE, notOpen(group));
+    Optional<String> obstacle = group.copies().whyNotDeleted();
+    if (obstacle.isPresent()) {
+      return failed(
+          Status.NOT_CAUGHT_UP, "Group " + label + " is not removed, because " + obstacle.get());
+    }
+    if (!forget(group)) {
+      return failed(Status.INVALID_NODE, notOpen(group.id()));
     }
     CompletableFuture<Void> done = new CompletableFuture<>();
     var _ =
-        found
-            .shutdown()
-            .drop()
-            .whenComplete((nothing, failed) -> reportRemoval(group, failed, done));
+        group.shutdown().drop().whenComplete((_, failure) -> reportRemoval(label, failure, done));
     return done;
   }
 
-  private void reportRemoval(int group, @Nullable Throwable failed, CompletableFuture<Void> done) {
-    if (failed == null) {
-      resources.loops().callbacks().execute(() -> done.complete(null));
-      return;
-    }
+  private void reportRemoval(
+      String group, @Nullable Throwable failure, CompletableFuture<Void> done) {
+    String text = "The removal of group " + group + " could not be written: ";
     NodeException why =
-        new NodeException(
-            Status.HALTED,
-            String.format(
-                "The removal of group %s could not be written: %s",
-                resources.labels().ofGroup(group), ExceptionText.rawMessage(failed)));
-    resources.loops().callbacks().execute(() -> done.completeExceptionally(why));
-  }
-
-  private static CompletableFuture<Void> failed(Status status, String why) {
-    return CompletableFuture.failedFuture(new NodeException(status, why));
+        failure == null
+            ? null
+            : new NodeException(Status.HALTED, text + ExceptionText.rawMessage(failure));
+    resources.loops().callbacks().execute(() -> Completions.complete(done, null, why));
   }
 }

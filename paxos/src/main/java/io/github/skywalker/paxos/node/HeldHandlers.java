@@ -31,7 +31,6 @@ public final class HeldHandlers {
     this.maxBytes = maxBytes;
   }
 
-  /** See {@link MessageRouter#handle}. */
   public void handle(MessageRouter.Handler handler, MessageCase... kinds) {
     router.handle(
         (node, boot, message) -> {

@@ -45,7 +45,6 @@ final class ImmutableFileCheck {
   private volatile boolean isReading;
   private volatile boolean isClosed;
 
-  /** Creates the check of a node, with a view of its open groups. */
   ImmutableFileCheck(NodeResources resources, Collection<Group> groups) {
     this.groups = groups;
     this.clock = resources.clock();

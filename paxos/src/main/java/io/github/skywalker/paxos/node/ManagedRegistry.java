@@ -6,7 +6,6 @@ import com.google.common.util.concurrent.Futures;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Membership;
-import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.controllers.health.HostedReplica;
@@ -18,11 +17,11 @@ import io.github.skywalker.paxos.group.copy.SavedGroup;
 import io.github.skywalker.paxos.group.copy.VoteMerge;
 import io.github.skywalker.paxos.group.life.StoredLife;
 import io.github.skywalker.paxos.group.services.CatalogFacts;
-import io.github.skywalker.paxos.group.services.NodeServices;
 import io.github.skywalker.paxos.managed.catalog.HostedGroups;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.life.LifeView;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
@@ -32,6 +31,7 @@ import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,9 +56,10 @@ public final class ManagedRegistry implements HostedGroups {
   private static final long WRITE_SECONDS = 60;
 
   private final GroupRegistry registry;
-  private final NodeServices services;
   private final NodeResources resources;
   private final Loops loops;
+  private final LogStore log;
+  private final AtomicReference<CatalogFacts> catalog;
   private final PeerGroups peers;
   private final GroupHandlers handlers;
 
@@ -67,8 +68,9 @@ public final class ManagedRegistry implements HostedGroups {
 
   public ManagedRegistry(NodeGroups groups, PeerGroups peers) {
     this.registry = groups.registry;
-    this.services = groups.services;
-    this.resources = services.resources();
+    this.resources = groups.services.resources();
+    this.log = resources.storage().log();
+    this.catalog = groups.services.catalog();
     this.loops = resources.loops();
     this.peers = peers;
     this.handlers = groups.handlers;
@@ -76,7 +78,7 @@ public final class ManagedRegistry implements HostedGroups {
 
   @Override
   public void use(CatalogFacts facts) {
-    services.catalog().set(facts);
+    catalog.set(facts);
   }
 
   @Override
@@ -179,15 +181,13 @@ public final class ManagedRegistry implements HostedGroups {
     for (int node : peers.nodes()) {
       HostedReplica hosted = peers.find(node, group.id());
       if (hosted != null && !group.view().hasOtherFounders(hosted.state().founders())) {
+        var state = hosted.state();
+        int boot = peers.bootOf(node);
         group
             .groupLoop()
             .post(
                 new Event.PeerChosen(
-                    node,
-                    peers.bootOf(node),
-                    hosted.chosenUpTo(),
-                    hosted.state().participation(),
-                    hosted.state().fastFailover()));
+                    node, boot, hosted.chosenUpTo(), state.participation(), state.fastFailover()));
       }
     }
   }
@@ -229,14 +229,9 @@ public final class ManagedRegistry implements HostedGroups {
       return closed.thenCompose(nothing -> delete(id));
     }
     if (registry.isClosed()) {
-      return CompletableFuture.failedFuture(
-          new NodeException(Status.STOPPED, "the node was closed"));
+      return Completions.failed(Status.STOPPED, "the node was closed");
     }
-    return call(
-            loops.slowTasks(),
-            () ->
-                LogRecordCodec.dropped(
-                    id, resources.storage().log().state(id), resources.storage().log().last(id)))
+    return call(loops.slowTasks(), () -> LogRecordCodec.dropped(id, log.state(id), log.last(id)))
         .thenCompose(state -> erase(id, List.of(state)))
         .thenRun(() -> {
           registry.stored().remove(id);
@@ -253,17 +248,25 @@ public final class ManagedRegistry implements HostedGroups {
     records.add(new LogRecord(group, LogRecord.Kind.DROP, 0, LogRecord.EMPTY, LogRecord.EMPTY));
     return CompletableFuture.completedFuture(records)
         .thenComposeAsync(this::append, loops.ofCheckpoints(group))
-        .thenCompose(nothing ->
-            call(
-                loops.ofCheckpoints(group),
-                () -> {
-                  GroupCheckpoints checkpoints = resources.storage().checkpoints(group);
-                  if (checkpoints != null) {
-                    checkpoints.deleteAll();
-                  }
-                  return group;
-                }))
-        .thenAccept(erased -> {});
+        .thenCompose(
+            nothing -> Completions.run(loops.ofCheckpoints(group), () -> deleteCheckpoints(group)));
+  }
+
+  private void deleteCheckpoints(int group) throws IOException {
+    GroupCheckpoints checkpoints = resources.storage().checkpoints(group);
+    if (checkpoints != null) {
+      checkpoints.deleteAll();
+    }
+  }
+
+  private interface CheckpointTask<T> {
+    /** Gets null on a node that keeps its data in memory. */
+    T run(@Nullable GroupCheckpoints checkpoints) throws IOException;
+  }
+
+  /** Runs a task on the loop of a group's checkpoints. */
+  private <T> CompletableFuture<T> withCheckpoints(int group, CheckpointTask<T> task) {
+    return call(loops.ofCheckpoints(group), () -> task.run(resources.storage().checkpoints(group)));
   }
 
   private CompletableFuture<Void> append(List<LogRecord> records) {
@@ -308,19 +311,11 @@ public final class ManagedRegistry implements HostedGroups {
 
   @Override
   public CompletableFuture<Long> copyableUpTo(int group) {
-    LogStore log = resources.storage().log();
-    return call(
-        loops.ofCheckpoints(group),
-        () -> {
-          GroupCheckpoints checkpoints = resources.storage().checkpoints(group);
-          return isUsable(group, checkpoints)
-              ? SavedGroup.stored(checkpoints, log, group).upTo()
-              : 0;
-        });
+    return withCheckpoints(
+        group, kept -> isUsable(group, kept) ? SavedGroup.stored(kept, log, group).upTo() : 0);
   }
 
   private boolean isUsable(int group, @Nullable GroupCheckpoints checkpoints) throws IOException {
-    LogStore log = resources.storage().log();
     // A copy that a crash has interrupted lacks the state record.
     return log.state(group) != null
         && log.damageOf(group) == null
@@ -330,62 +325,47 @@ public final class ManagedRegistry implements HostedGroups {
 
   @Override
   public CompletableFuture<LoggedVotes> votes(int group, long after) {
+    LoggedVotes none = LoggedVotes.getDefaultInstance();
     if (!contains(group)) {
-      return CompletableFuture.completedFuture(LoggedVotes.getDefaultInstance());
+      return CompletableFuture.completedFuture(none);
     }
-    return close(group)
-        .thenCompose(closed ->
-            call(
-                loops.ofCheckpoints(group),
-                () ->
-                    isUsable(group, resources.storage().checkpoints(group))
-                        ? VoteMerge.read(
-                            resources.storage().log(),
-                            group,
-                            after,
-                            resources.options().maxFrameBytes() / 2)
-                        : LoggedVotes.getDefaultInstance()));
+    int most = resources.options().maxFrameBytes() / 2;
+    CheckpointTask<LoggedVotes> read =
+        kept -> isUsable(group, kept) ? VoteMerge.read(log, group, after, most) : none;
+    return close(group).thenCompose(closed -> withCheckpoints(group, read));
   }
 
   @Override
   public CompletableFuture<Long> lastInstance(int group) {
-    return call(
-        loops.ofCheckpoints(group),
-        () -> {
-          GroupCheckpoints checkpoints = resources.storage().checkpoints(group);
-          return Math.max(
-              resources.storage().log().last(group),
-              checkpoints == null ? 0 : checkpoints.newest());
-        });
+    return withCheckpoints(
+        group, kept -> Math.max(log.last(group), kept == null ? 0 : kept.newest()));
   }
 
   @Override
   public CompletableFuture<Void> copy(int from, int group, Membership founding, OtherVotes others) {
-    LogStore log = resources.storage().log();
     return call(loops.slowTasks(), () -> isCopied(log, from, group))
         .thenCompose(exists ->
             exists
                 ? CompletableFuture.completedFuture(null)
-                : close(from)
-                    .thenCompose(closed ->
-                        call(loops.ofCheckpoints(from), () -> VoteMerge.knownChosen(log, from)))
-                    .thenCompose(known ->
-                        others
-                            .after(known)
-                            .thenCompose(votes ->
-                                rewrite(
-                                    group,
-                                    writer ->
-                                        writer.write(
-                                            merged(from, known, votes),
-                                            group,
-                                            founding,
-                                            copied -> {})))));
+                : copyNow(from, group, founding, others));
+  }
+
+  private CompletableFuture<Void> copyNow(
+      int from, int group, Membership founding, OtherVotes others) {
+    return close(from)
+        .thenCompose(
+            closed -> call(loops.ofCheckpoints(from), () -> VoteMerge.knownChosen(log, from)))
+        .thenCompose(known ->
+            others
+                .after(known)
+                .thenCompose(votes ->
+                    rewrite(
+                        group,
+                        to -> to.write(merged(from, known, votes), group, founding, _ -> {}))));
   }
 
   private SavedGroup merged(int group, long knownChosen, List<List<LoggedVotes>> others)
       throws IOException {
-    LogStore log = resources.storage().log();
     VoteMerge merge = new VoteMerge();
     for (List<LoggedVotes> ofNode : others) {
       merge.add(group, ofNode);
@@ -435,23 +415,16 @@ public final class ManagedRegistry implements HostedGroups {
 
   /** Erases a group that is not open, and writes it again on the loop of checkpoints. */
   private CompletableFuture<Void> rewrite(int group, GroupWriter.Content content) {
-    Appending log = new Appending();
-    GroupWriter writer =
-        new GroupWriter(
-            resources.world().disk(),
-            resources.options().dataDirectory(),
-            resources.storage().log(),
-            log,
-            0);
+    Appending batches = new Appending();
+    Path directory = resources.options().dataDirectory();
+    GroupWriter writer = new GroupWriter(resources.world().disk(), directory, log, batches, 0);
+    Completions.FileTask write =
+        () -> {
+          content.writeTo(writer);
+          writer.flush();
+        };
     return erase(group, List.of())
-        .thenCompose(nothing ->
-            call(
-                loops.ofCheckpoints(group),
-                () -> {
-                  content.writeTo(writer);
-                  writer.flush();
-                  return group;
-                }))
-        .thenCompose(written -> log.lastBatch);
+        .thenCompose(nothing -> Completions.run(loops.ofCheckpoints(group), write))
+        .thenCompose(written -> batches.lastBatch);
   }
 }

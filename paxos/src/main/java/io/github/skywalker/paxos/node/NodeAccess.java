@@ -19,7 +19,6 @@ public final class NodeAccess {
   public record Parts(
       Node api, NodeResources resources, GroupRegistry groups, NodeShutdown shutdown) {}
 
-  /** Starts a node. */
   public interface Starter {
     Parts start(NodeOptions options, World world, StepObserver probe) throws IOException;
   }

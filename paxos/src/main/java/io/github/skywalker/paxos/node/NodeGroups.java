@@ -31,6 +31,7 @@ import io.github.skywalker.paxos.group.services.ReadExchange;
 import io.github.skywalker.paxos.group.services.StepObserver;
 import io.github.skywalker.paxos.protocol.core.ElectionLimit;
 import io.github.skywalker.paxos.protocol.core.LagBudget;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
 import io.github.skywalker.util.Clock;
@@ -75,9 +76,8 @@ public final class NodeGroups {
   private final VolumeKeeper space;
 
   /**
-   * Opens the groups of the options. They take part when their members have answered.
-   *
-   * @param open an empty map, to which this stage adds the open groups by their ids
+   * Opens the groups of the options, and adds them to an empty map. They take part when their
+   * members have answered.
    */
   public NodeGroups(NodeResources resources, NodePeers peers, OpenGroups open, StepObserver probe)
       throws IOException {
@@ -104,7 +104,7 @@ public final class NodeGroups {
     this.monitors =
         new NodeMonitors(services, peers, readOnly, witnessLog, space, this::clockWarnings);
     this.registry = new GroupRegistry(services, peers, open, monitors.replicas, this::report);
-    this.witnessGroups = new WitnessGroups(services, peers.hosted, registry);
+    this.witnessGroups = new WitnessGroups(resources, peers.hosted, registry);
     this.balancer =
         new MasterBalancer(
             resources,
@@ -121,6 +121,13 @@ public final class NodeGroups {
         options.managed().isPresent()
             ? services.peers().checkpoints().progress()
             : new FetchProgress();
+    TieBreaker tieBreaker =
+        new TieBreaker(
+            resources,
+            peers.heartbeats,
+            monitors.links,
+            readOnly.values(),
+            group -> ReplicaCheck.workingMembers(group, peers.facts.of(group)));
     this.heartbeatLoop =
         new HeartbeatLoop(
             resources,
@@ -129,12 +136,7 @@ public final class NodeGroups {
             this::afterBeat,
             monitors.health::cannotOpen,
             fetched,
-            new TieBreaker(
-                resources,
-                peers.heartbeats,
-                monitors.links,
-                readOnly.values(),
-                group -> ReplicaCheck.workingMembers(group, peers.facts.of(group))),
+            tieBreaker,
             services.peers().events());
     this.handlers =
         new GroupHandlers(
@@ -251,7 +253,6 @@ public final class NodeGroups {
         : found.transferMaster(successor);
   }
 
-  /** See {@link HeartbeatLoop#informedPeers}. */
   public CompletableFuture<Set<Integer>> informedPeers() {
     return heartbeatLoop.informedPeers();
   }
@@ -305,10 +306,7 @@ public final class NodeGroups {
   }
 
   private CompletableFuture<Void> stopAll() {
-    return CompletableFuture.allOf(
-        open.values().stream()
-            .map(group -> group.shutdown().stop())
-            .toArray(CompletableFuture<?>[]::new));
+    return Completions.allOf(open.values().stream().map(group -> group.shutdown().stop()));
   }
 
   /** Passes changes in the groups to the network and the balancer. */

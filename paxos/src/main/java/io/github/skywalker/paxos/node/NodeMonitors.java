@@ -22,15 +22,12 @@ import io.github.skywalker.paxos.controllers.time.TimeCheck;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.group.log.LogReaders;
 import io.github.skywalker.paxos.group.services.NodeServices;
-import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
-import io.github.skywalker.paxos.runtime.SkippedCommands;
 import io.github.skywalker.paxos.runtime.changes.Breaks;
 import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.RunLoop;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,7 +35,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -68,22 +64,20 @@ public final class NodeMonitors {
   public final HealthCheck health;
   public final ReadySignal ready;
   public final StatisticsReader statistics;
+  private final NodeResources resources;
   private final NodePeers peers;
-  private final RunLoop loop;
   private final Clock clock;
+  private final long settledAt;
   private final Breaks breaks;
   private final AtomicBoolean isExamining = new AtomicBoolean();
   private final CertificateCheck certificate;
   private final TimeCheck time;
-  private final SkippedCommands skipped;
   private final Supplier<List<Health.Problem>> clockWarnings;
   private final WarningLog warningLog;
   private final ServiceMonitor service;
   private final StartProgress start;
   private final SizeCheck size = new SizeCheck();
-  private final BooleanSupplier isSizeKnown;
   private final VolumeKeeper volume;
-  private final LogStore log;
   private final LogReaders readers;
   private final BacklogBudget backlogs;
 
@@ -115,19 +109,15 @@ public final class NodeMonitors {
     this.volume = volume;
     this.clockWarnings = clockWarnings;
 
-    NodeResources resources = services.resources();
-    int self = resources.nodeId();
+    this.resources = services.resources();
     this.clock = resources.clock();
-    Loops loops = resources.loops();
-    this.loop = loops.ofMonitors();
     this.breaks = new Breaks(clock);
-    this.log = resources.storage().log();
     this.readers = services.peers().catchUp().readers();
     this.backlogs = services.limits().backlogs();
     this.groups = groups;
     this.peers = peers;
-    this.links = new LinkWatch(self, peers.heartbeats, peers.network, clock, resources.labels());
-    this.certificate = new CertificateCheck(self, resources.address(), clock, resources.labels());
+    this.links = new LinkWatch(resources, peers.heartbeats, peers.network);
+    this.certificate = new CertificateCheck(resources);
     ChangedGroups changes = resources.changes();
     Supplier<?> facts =
         () ->
@@ -144,30 +134,22 @@ public final class NodeMonitors {
             witnessLog::warning);
     this.withWarnings =
         changes.subscribe("warnings").withProgress().dependingOn(facts).list(this::hasWarning);
-    this.time =
-        new TimeCheck(
-            self, groups, changes, peers.steadyClock, peers.clocks, clock, resources.labels());
+    this.time = new TimeCheck(resources, groups, peers.steadyClock, peers.clocks);
     this.replicas =
         new ReplicaCheck(
             peers.facts,
             links::links,
             changes.subscribe("missing replicas").withProgress().dependingOn(facts),
             resources.labels());
-    this.skipped = resources.observer().skipped;
     this.health =
         new HealthCheck(
-            resources,
-            facts,
-            new Symptoms(peers.facts, replicas, resources.storage(), peers.network),
-            this::warnings);
+            resources, facts, new Symptoms(peers.facts, replicas, peers.network), this::warnings);
     this.warningLog = new WarningLog(replicas::warnings, clock);
-    this.ready = new ReadySignal(health, loop, clock, loops.callbacks());
+    this.ready = new ReadySignal(health, resources);
     this.service =
         new ServiceMonitor(health::findings, health::hasBeenFit, clock, resources.labels());
     this.start = new StartProgress(health::findings, groups::size, clock);
-    long settledAt = clock.nanos() + SETTLING_NANOS;
-    boolean isStatic = resources.options().managed().isEmpty();
-    this.isSizeKnown = () -> isStatic && clock.nanos() - settledAt > 0;
+    this.settledAt = clock.nanos() + SETTLING_NANOS;
     this.statistics =
         new StatisticsReader(
             new GroupTotals(
@@ -188,7 +170,7 @@ public final class NodeMonitors {
             diskWarnings(),
             logWarnings(),
             readers.warnings(),
-            skipped.warnings(),
+            resources.observer().skipped.warnings(),
             peers.outrunCopies.warnings(),
             backlogWarnings())
         .flatMap(List::stream)
@@ -201,6 +183,7 @@ public final class NodeMonitors {
   }
 
   private List<Health.Problem> logWarnings() {
+    LogStore log = resources.storage().log();
     LogStore.Condition condition = log.condition();
     if (condition == LogStore.Condition.INTACT) {
       return List.of();
@@ -261,7 +244,7 @@ public final class NodeMonitors {
     time.check();
     certificate.check();
     if (isExamining.compareAndSet(false, true)) {
-      loop.execute(this::examineGroups);
+      resources.loops().ofMonitors().execute(this::examineGroups);
     }
   }
 
@@ -303,7 +286,7 @@ public final class NodeMonitors {
     readers.sweep();
     size.checkReplicas(groups.size());
     time.checkGroups();
-    if (isSizeKnown.getAsBoolean()) {
+    if (resources.options().managed().isEmpty() && clock.nanos() - settledAt > 0) {
       size.check(this::countMembers);
     }
     breaks.after(began);

@@ -29,6 +29,7 @@ import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.protocol.heartbeats.LeaseTime;
 import io.github.skywalker.paxos.protocol.heartbeats.Shortages;
 import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.NodeStorage;
@@ -37,6 +38,7 @@ import io.github.skywalker.paxos.runtime.StaticFounding;
 import io.github.skywalker.paxos.runtime.codec.HeartbeatCodec;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Envelope.MessageCase;
+import io.github.skywalker.proto.Heartbeat;
 import io.github.skywalker.proto.StartRecord;
 import io.github.skywalker.util.Clock;
 import java.io.IOException;
@@ -94,21 +96,15 @@ public final class NodePeers {
   public NodePeers(NodeResources resources, OpenGroups open) throws IOException {
     this.resources = resources;
     Collection<Group> groups = open.values();
-    this.hosted =
-        new PeerGroups(
-            resources.options().lease().toNanos(),
-            resources.options().witness(),
-            resources.changes());
     NodeOptions options = resources.options();
     NodeStorage storage = resources.storage();
     Loops loops = resources.loops();
     Clock clock = resources.clock();
     long lease = options.lease().toNanos();
     long learnPeriod = options.learnPeriod().toNanos();
+    this.hosted = new PeerGroups(lease, options.witness(), resources.changes());
     this.startCheck = new StartCheck(loops.ofHeartbeats(), clock);
-    this.exclusion =
-        new OwnExclusion(
-            options, storage.directory(), groups, loops.background(), resources.labels());
+    this.exclusion = new OwnExclusion(resources, groups);
     this.outrunCopies = new OutrunCopies(clock, resources.labels());
     this.steadyClock = new SteadyClock(clock);
     this.clocks = new WallClocks(steadyClock, options.maxClockDriftPpm());
@@ -196,21 +192,19 @@ public final class NodePeers {
   }
 
   private void receivedHeartbeat(int node, int boot, Envelope message) {
+    Heartbeat beat = message.getHeartbeat();
     StaticFounding founding = resources.founding();
     // A waiting node sends only probes, without links. A witness never waits. Rule S9.
     if (!founding.isAllowed()
-        && message.getHeartbeat().hasLinks()
+        && beat.hasLinks()
         && founding.otherFounders().contains(node)
         && !grants.isWitness(node)) {
       resources.loops().ofHeartbeats().execute(founding::allow);
     }
-    admission.reported(node, message.getHeartbeat());
-    clocks.heardJump(node, message.getHeartbeat().getClockJumpMillis());
-    fullDisks.set(
-        node,
-        HeartbeatCodec.readSpace(message.getHeartbeat()),
-        HeartbeatCodec.readContents(message.getHeartbeat()));
-    shortages.setFullTargets(node, HeartbeatCodec.readFullTargets(message.getHeartbeat()));
+    admission.reported(node, beat);
+    clocks.heardJump(node, beat.getClockJumpMillis());
+    fullDisks.set(node, HeartbeatCodec.readSpace(beat), HeartbeatCodec.readContents(beat));
+    shortages.setFullTargets(node, HeartbeatCodec.readFullTargets(beat));
   }
 
   private void connected(Member peer) {
@@ -250,18 +244,16 @@ public final class NodePeers {
           if (founding.isAllowed()) {
             founded.complete(null);
           } else {
-            founded.completeExceptionally(
-                new NodeException(
-                    Status.UNAVAILABLE,
-                    "the founders " + resources.labels().ofNodes(silent) + " have not answered"));
+            String why =
+                "the founders " + resources.labels().ofNodes(silent) + " have not answered";
+            founded.completeExceptionally(new NodeException(Status.UNAVAILABLE, why));
           }
         });
     return founded.exceptionallyCompose(failed ->
-        CompletableFuture.failedFuture(
-            new NodeException(
-                Status.UNAVAILABLE,
-                "No cluster was founded: "
-                    + Objects.requireNonNullElse(exclusion.reason(), failed.getMessage()))));
+        Completions.failed(
+            Status.UNAVAILABLE,
+            "No cluster was founded: "
+                + Objects.requireNonNullElse(exclusion.reason(), failed.getMessage())));
   }
 
   /** Closes all connections, and fails the calls that wait for peers. Can be called again. */

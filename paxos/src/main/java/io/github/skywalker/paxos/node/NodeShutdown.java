@@ -41,12 +41,12 @@ public final class NodeShutdown {
 
   private final Member node;
   private final Loops loops;
+  private final Collection<Group> groups;
   private final NodeResources resources;
   private final NodePeers peers;
   private final NodeGroups nodeGroups;
   private final @Nullable ManagedNode managed;
   private final RoutedFeeds feeds;
-  private final Collection<Group> groups;
   private final Supplier<CompletableFuture<Void>> endCalls;
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
@@ -67,14 +67,14 @@ public final class NodeShutdown {
       RoutedFeeds feeds,
       Supplier<CompletableFuture<Void>> endCalls) {
     this.endCalls = endCalls;
-    this.managed = managed;
-    this.feeds = feeds;
     this.node = resources.options().self();
     this.loops = resources.loops();
+    this.groups = groups.registry.all();
+    this.managed = managed;
+    this.feeds = feeds;
     this.resources = resources;
     this.peers = peers;
     this.nodeGroups = groups;
-    this.groups = groups.registry.all();
   }
 
   /**
@@ -132,7 +132,7 @@ public final class NodeShutdown {
       CompletableFuture<Void> _ =
           stepsStopped
               .thenCompose(nothing -> nodeGroups.close(endCalls, late))
-              .thenCompose(nothing -> managed == null ? none : managed.requests().endRequests())
+              .thenCompose(nothing -> managed == null ? none : managed.requests.endRequests())
               .thenCompose(nothing -> resources.closeLog())
               .thenCompose(nothing -> finish())
               .whenComplete((nothing, failed) -> {
@@ -181,10 +181,8 @@ public final class NodeShutdown {
           "The data directory of node {} stays locked until the threads that use it return:{}",
           node,
           StuckThreads.describe(loops.threadPrefix()));
-      Thread later = new Thread(this::closeStorageLater, "closing node " + node);
-      later.setDaemon(true);
-      later.start();
-      remaining.add(later);
+      remaining.add(
+          Thread.ofPlatform().name("closing node " + node).daemon().start(this::closeStorageLater));
     }
     if (late.isDone()) {
       remaining.addAll(StuckThreads.running(loops.threadPrefix()));
@@ -227,7 +225,7 @@ public final class NodeShutdown {
       loops.replaceStuckThreads(CHECK_NANOS);
       groups.forEach(group -> group.proposals().callbacks().callRest());
       if (managed != null) {
-        managed.requests().answerRest();
+        managed.requests.answerRest();
       }
     } while (!loops.awaitUninterruptibly(stopped, CHECK_NANOS)
         && resources.clock().nanos() - end < 0);

@@ -9,7 +9,6 @@ import io.github.skywalker.paxos.controllers.health.HostedReplica;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.WitnessGroup;
-import io.github.skywalker.paxos.group.services.NodeServices;
 import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.runtime.NodeResources;
@@ -43,9 +42,9 @@ final class WitnessGroups {
   /** The groups that were examined since the start. None is opened twice. */
   private final Set<Integer> seen = new HashSet<>();
 
-  WitnessGroups(NodeServices services, PeerGroups peers, GroupRegistry registry) {
+  WitnessGroups(NodeResources resources, PeerGroups peers, GroupRegistry registry) {
 
-    this.resources = services.resources();
+    this.resources = resources;
     this.peers = peers;
     this.registry = registry;
     this.reported =
@@ -110,23 +109,19 @@ final class WitnessGroups {
       builder.membership(named);
     }
     GroupOptions group = builder.build();
-    resources
-        .loops()
-        .ofOpening(id)
-        .execute(() -> {
-          var _ =
-              registry
-                  .open(group, () -> openNew(group), open -> {})
-                  .exceptionally(failed -> {
-                    if (!registry.isClosed()) {
-                      log.error(
-                          "This witness cannot open group {}.",
-                          resources.labels().ofGroup(id),
-                          failed);
-                    }
-                    return null;
-                  });
-        });
+    resources.loops().ofOpening(id).execute(() -> open(group));
+  }
+
+  private void open(GroupOptions group) {
+    var _ =
+        registry
+            .open(group, () -> openNew(group), _ -> {})
+            .whenComplete((_, failed) -> {
+              if (failed != null && !registry.isClosed()) {
+                String label = resources.labels().ofGroup(group.id());
+                log.error("This witness cannot open group {}.", label, failed);
+              }
+            });
   }
 
   /** The first record holds the founders, since the next start has them only from the log. */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /** The parts of the table {@link Operations} that call the catalog of a managed cluster. */
 final class CatalogEffects {
@@ -49,10 +50,10 @@ final class CatalogEffects {
         : Effects.withNotes(
             rows,
             List.of(
-                "These are only the groups of node "
-                    + Names.of(node)
-                    + ". \"placement\" lists all managed groups, and --node selects another"
-                    + " node."));
+                String.format(
+                    "These are only the groups of node %s. \"placement\" lists all managed groups,"
+                        + " and --node selects another node.",
+                    Names.of(node))));
   }
 
   static Row named(Request request) {
@@ -97,12 +98,9 @@ final class CatalogEffects {
   /** Makes a call for the node with an id or an address, and returns a row that names it. */
   static CompletableFuture<Row> onNode(
       Catalog catalog, String target, IntFunction<CompletableFuture<Void>> call) {
-    Layout.Host host = find(catalog.layout(), target);
-    return call.apply(host.member().nodeId())
-        .thenApply(done ->
-            new Row()
-                .with("node", host.member().nodeId())
-                .with("address", Address.of(host.member())));
+    Member node = find(catalog.layout(), target).member();
+    Row row = new Row().with("node", node.nodeId()).with("address", Address.of(node));
+    return call.apply(node.nodeId()).thenApply(_ -> row);
   }
 
   /** Begins a manual move, and returns a row that describes it. */
@@ -124,13 +122,9 @@ final class CatalogEffects {
 
   /** A word stands for a number only if no group has it as its name. */
   private static String groupName(Layout layout, String word) {
-    Optional<Layout.Group> found =
-        layout
-            .group(word)
-            .or(() ->
-                layout.groups().stream()
-                    .filter(group -> word.equals(Integer.toString(group.id())))
-                    .findFirst());
+    Stream<Layout.Group> numbered =
+        layout.groups().stream().filter(group -> word.equals(Integer.toString(group.id())));
+    Optional<Layout.Group> found = layout.group(word).or(numbered::findFirst);
     if (found.isPresent() && found.get().id() == Catalog.GROUP) {
       throw new NodeException(
           Status.CONFLICT,

@@ -1,10 +1,12 @@
 package io.github.skywalker.paxos.operations;
 
+import static io.github.skywalker.paxos.operations.Definition.define;
 import static io.github.skywalker.paxos.operations.Parameter.COMMAND;
 import static io.github.skywalker.paxos.operations.Parameter.DOWN;
 import static io.github.skywalker.paxos.operations.Parameter.GROUP;
 
 import io.github.skywalker.api.FailedCommand;
+import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.util.ExceptionText;
@@ -13,6 +15,8 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** The entries of the table {@link Operations} for a command at which machines have failed. */
 final class CommandOperations {
@@ -23,28 +27,22 @@ final class CommandOperations {
 
   static List<Operation> all() {
     Operation failed =
-        new Operation(
-                "failed-command",
-                true,
-                "Prints the command at which the machines of a group have failed.",
-                (node, request) ->
-                    node.control()
-                        .failedCommand(request.number(GROUP))
-                        .thenApply(CommandOperations::rows))
+        define("failed-command", "Prints the command at which the machines of a group have failed.")
+            .reads((node, request) ->
+                node.control()
+                    .failedCommand(request.number(GROUP))
+                    .thenApply(CommandOperations::rows))
             .takes(GROUP)
             .withShards(ShardUse.WHERE_IT_APPLIES)
             .shows(ShardRequests.oneByOne((request, rows) -> rows.isEmpty() ? "" : describe(rows)));
     return List.of(
         failed,
         // Not read-only, because the data of users needs the token.
-        new Operation(
-                "save-command",
-                false,
-                "Writes the bytes of a failed command to a file.",
-                (node, request) ->
-                    node.control()
-                        .failedCommand(request.number(GROUP))
-                        .thenApply(found -> List.of(content(found, request))))
+        define("save-command", "Writes the bytes of a failed command to a file.")
+            .changes((node, request) ->
+                node.control()
+                    .failedCommand(request.number(GROUP))
+                    .thenApply(found -> List.of(content(found, request))))
             .takes(GROUP, Parameter.INSTANCE, COMMAND)
             .refusesShards("each shard has its own log. \"failed-command\" names the shard")
             .saving()
@@ -54,20 +52,8 @@ final class CommandOperations {
                         ? "{file} has the {bytes} bytes of the command."
                         : "The {bytes} bytes of the command, in Base64: {base64}",
                     rows)),
-        new Operation(
-                "skip-command",
-                false,
-                "Skips a command that fails on all replicas.",
-                (node, request) ->
-                    Effects.inGroups(
-                        List.of(request.number(GROUP)),
-                        group ->
-                            node.control()
-                                .skipCommand(
-                                    group,
-                                    Long.parseLong(request.text(Parameter.INSTANCE)),
-                                    request.number(COMMAND),
-                                    Parameter.nodeIds(request.text(DOWN)))))
+        define("skip-command", "Skips a command that fails on all replicas.")
+            .changes(CommandOperations::skip)
             .takes(GROUP, Parameter.INSTANCE, COMMAND, DOWN)
             .refusesShards("each shard has its own log. \"failed-command\" names the shard")
             .previewedBy(failed)
@@ -75,12 +61,18 @@ final class CommandOperations {
                 "No replica of group {group} will ever execute command {command} of instance"
                     + " {instance}. All other commands will be executed. Each replica will discard"
                     + " the state of its machines, and build it from a checkpoint and the log.")
-            .shows((request, rows) ->
-                Views.ifOk(
-                    rows,
-                    "The command is skipped. A managed group continues by itself. For a static"
-                        + " group, restart its nodes, one after the other."))
-            .complains((request, rows) -> Views.refusals(rows, "The command is not skipped")));
+            .confirms(
+                "The command is skipped. A managed group continues by itself. For a static group,"
+                    + " restart its nodes, one after the other.",
+                "The command is not skipped"));
+  }
+
+  private static CompletableFuture<List<Row>> skip(Node node, Request request) {
+    long instance = Long.parseLong(request.text(Parameter.INSTANCE));
+    Set<Integer> down = Parameter.nodeIds(request.text(DOWN));
+    return Effects.inGroups(
+        List.of(request.number(GROUP)),
+        group -> node.control().skipCommand(group, instance, request.number(COMMAND), down));
   }
 
   /** Returns a row for the failure, one for each command, and one for each replica. */

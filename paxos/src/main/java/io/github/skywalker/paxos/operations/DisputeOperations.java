@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.operations;
 
+import static io.github.skywalker.paxos.operations.Definition.define;
 import static io.github.skywalker.paxos.operations.Parameter.GROUP;
 import static io.github.skywalker.paxos.operations.Parameter.ID;
 
@@ -13,28 +14,22 @@ final class DisputeOperations {
 
   static List<Operation> all() {
     Operation report =
-        new Operation(
-                "dispute",
-                true,
-                "Prints the digests of a group whose replicas differ.",
-                (node, request) ->
-                    node.control()
-                        .dispute(request.number(GROUP))
-                        .thenApply(found -> found.map(DisputeOperations::rows).orElse(List.of())))
+        define("dispute", "Prints the digests of a group whose replicas differ.")
+            .reads((node, request) ->
+                node.control()
+                    .dispute(request.number(GROUP))
+                    .thenApply(found -> found.map(DisputeOperations::rows).orElse(List.of())))
             .takes(GROUP)
             .withShards(ShardUse.EACH)
             .onFullNodes()
             .shows(ShardRequests.oneByOne(DisputeOperations::describe));
     return List.of(
         report,
-        new Operation(
-                "resolve-dispute",
-                false,
-                "Names the node with the right state of a group.",
-                (node, request) ->
-                    Effects.inGroups(
-                        List.of(request.number(GROUP)),
-                        group -> node.control().resolveDispute(group, request.number(ID))))
+        define("resolve-dispute", "Names the node with the right state of a group.")
+            .changes((node, request) ->
+                Effects.inGroups(
+                    List.of(request.number(GROUP)),
+                    group -> node.control().resolveDispute(group, request.number(ID))))
             .takes(GROUP, ID)
             .refusesShards("another node may have the right state in each. \"dispute\" lists them")
             .onFullNodes()
@@ -42,12 +37,10 @@ final class DisputeOperations {
             .warns(
                 "Each other replica of group {group} will lose its state, and get that of node"
                     + " {id}.")
-            .shows((request, rows) ->
-                Views.ifOk(
-                    rows,
-                    "The decision is in the log. \"status\" shows the replicas that still fetch the"
-                        + " state."))
-            .complains((request, rows) -> Views.refusals(rows, "The dispute is not resolved")));
+            .confirms(
+                "The decision is in the log. \"status\" shows the replicas that still fetch the"
+                    + " state.",
+                "The dispute is not resolved"));
   }
 
   /** Returns a row for the comparison, and one for each replica. */

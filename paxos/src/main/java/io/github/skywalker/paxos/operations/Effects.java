@@ -13,6 +13,8 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.runtime.Completions;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -52,7 +54,7 @@ final class Effects {
                       : row.with("state", "MISSING")
                           .with("problem", List.of(Request.reason(failure)))));
     }
-    return all(rows);
+    return Completions.results(rows.stream());
   }
 
   private static Row add(Row row, NodeReport report) {
@@ -90,7 +92,6 @@ final class Effects {
     return all;
   }
 
-  /** Returns the report of each group that is open on a node. */
   static List<GroupReport> reports(Node node) {
     return ofEachGroup(node, group -> LocalReplica.of(node, group).report());
   }
@@ -106,7 +107,7 @@ final class Effects {
       Row row = new Row().with("group", group);
       report.master().ifPresent(master -> row.with("master", master.member().nodeId()));
       rows.add(
-          row.with("members", report.membership().members().stream().map(Member::nodeId).toList())
+          row.with("members", Members.idsOf(report.membership()))
               .with("chosenUpTo", report.chosenUpTo())
               .with("checkpoint", report.checkpointInstance())
               .with("problem", problems.getOrDefault(group, "")));
@@ -193,14 +194,11 @@ final class Effects {
   }
 
   static CompletableFuture<List<Row>> canStop(Node node, int id) {
+    Row row = new Row().with("node", id);
     return node.control()
         .checkStop(id)
-        .thenApply(check ->
-            List.of(
-                new Row()
-                    .with("node", id)
-                    .with("safe", check.isSafe())
-                    .with("obstacle", check.obstacles())));
+        .thenApply(
+            check -> List.of(row.with("safe", check.isSafe()).with("obstacle", check.obstacles())));
   }
 
   /* Changes. */
@@ -237,7 +235,7 @@ final class Effects {
                       ? row.with("checkpoint", instance)
                       : row.with("failed", Request.reason(failure))));
     }
-    return all(rows);
+    return Completions.results(rows.stream());
   }
 
   /** Removes a group from a node that is no member. A member may hold the last copy of the data. */
@@ -250,9 +248,9 @@ final class Effects {
       return CompletableFuture.completedFuture(
           ControlResult.of(
               Status.CONFLICT,
-              "node "
-                  + Names.of(node)
-                  + " is a member of the group. Remove it from the membership first"));
+              String.format(
+                  "node %s is a member of the group. Remove it from the membership first",
+                  Names.of(node))));
     }
     return node.control()
         .local()
@@ -298,11 +296,18 @@ final class Effects {
   /** Makes a call in some groups at the same time, and returns a row for each. */
   static CompletableFuture<List<Row>> inGroups(
       Collection<Integer> groups, IntFunction<CompletableFuture<ControlResult>> call) {
-    return all(
+    return Completions.results(
         groups.stream()
-            .map(group ->
-                call.apply(group).thenApply(result -> add(new Row().with("group", group), result)))
-            .toList());
+            .map(id ->
+                call.apply(id).thenApply(result -> add(new Row().with("group", id), result))));
+  }
+
+  /** Like {@link #inGroups}, and each row names the node. */
+  static CompletableFuture<List<Row>> onThisNode(
+      Node node, Collection<Integer> groups, IntFunction<CompletableFuture<ControlResult>> call) {
+    int self = node.self().nodeId();
+    return inGroups(groups, call)
+        .thenApply(rows -> rows.stream().map(row -> row.with("node", self)).toList());
   }
 
   /** In a managed cluster, the row has the address of the member, also if its id was chosen. */
@@ -326,10 +331,5 @@ final class Effects {
 
   private static Row of(Node node) {
     return new Row().with("node", node.self().nodeId());
-  }
-
-  static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
-    return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
   }
 }

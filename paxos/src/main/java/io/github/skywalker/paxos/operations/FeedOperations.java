@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.operations;
 
+import static io.github.skywalker.paxos.operations.Definition.define;
 import static io.github.skywalker.paxos.operations.Parameter.CONSUMER;
 import static io.github.skywalker.paxos.operations.Parameter.NAMED_GROUP;
 
@@ -24,22 +25,16 @@ final class FeedOperations {
 
   static List<Operation> all() {
     return List.of(
-        new Operation(
-                "feed",
-                true,
-                "Prints the positions, consumers and unanswered messages of a group.",
-                (node, request) ->
-                    Operations.feedOf(node, request.text(NAMED_GROUP))
-                        .status()
-                        .thenApply(FeedOperations::rows))
+        define("feed", "Prints the positions, consumers and unanswered messages of a group.")
+            .reads((node, request) ->
+                Operations.feedOf(node, request.text(NAMED_GROUP))
+                    .status()
+                    .thenApply(FeedOperations::rows))
             .takes(NAMED_GROUP)
             .withShards(ShardUse.EACH)
-            .shows((request, rows) -> describe(rows)),
-        new Operation(
-                "remove-consumer",
-                false,
-                "Removes a named consumer from the feed of a group.",
-                FeedOperations::removeConsumer)
+            .shows(FeedOperations::describe),
+        define("remove-consumer", "Removes a named consumer from the feed of a group.")
+            .changes(FeedOperations::removeConsumer)
             .takes(NAMED_GROUP, CONSUMER)
             .withShards(ShardUse.WHERE_IT_APPLIES)
             .warns(
@@ -48,11 +43,8 @@ final class FeedOperations {
             .shows(
                 ShardRequests.saying(
                     "Consumer \"{consumer}\" is removed. Its position was {position}.")),
-        new Operation(
-                "trim-feed",
-                false,
-                "Deletes the events of a group that no named consumer needs.",
-                FeedOperations::trim)
+        define("trim-feed", "Deletes the events of a group that no named consumer needs.")
+            .changes(FeedOperations::trim)
             .takes(NAMED_GROUP)
             .withShards(ShardUse.EACH)
             .warns(
@@ -99,12 +91,8 @@ final class FeedOperations {
     }
     List<Row> consumers = rows.stream().filter(row -> row.has("consumer")).toList();
     List<Row> targets = rows.stream().filter(row -> row.has("unanswered")).toList();
-    return table(
-            rows.stream().filter(row -> row.has("events")).toList(),
-            "events",
-            "bytes",
-            "oldest",
-            "newest")
+    List<Row> events = rows.stream().filter(row -> row.has("events")).toList();
+    return table(events, "events", "bytes", "oldest", "newest")
         + "\n"
         + (consumers.isEmpty()
             ? (ShardRequests.areOfShards(rows) ? "No shard has a" : "The group has no")

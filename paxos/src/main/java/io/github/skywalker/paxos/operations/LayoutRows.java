@@ -8,6 +8,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
 import io.github.skywalker.paxos.runtime.CallClock;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.util.Labels;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -270,7 +271,7 @@ public final class LayoutRows {
               : CompletableFuture.completedFuture(List.of());
       rows.add(fetches.thenApply(all -> row(group, move, all)));
     }
-    return Effects.all(rows);
+    return Completions.results(rows.stream());
   }
 
   /** Without an answer, the rows show the progress that the heartbeats have told. */

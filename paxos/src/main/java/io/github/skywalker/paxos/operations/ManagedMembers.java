@@ -62,15 +62,14 @@ final class ManagedMembers {
    * @throws NodeException if the change is refused; nothing is changed then
    */
   static CompletableFuture<List<Row>> change(Catalog catalog, MembershipChange change) {
-    if (change instanceof MembershipChange.Add add) {
-      return new ManagedMembers(catalog, add.member(), 0, true).run();
-    }
-    if (change instanceof MembershipChange.Remove remove) {
-      return new ManagedMembers(catalog, null, remove.nodeId(), true).run();
-    }
-    MembershipChange.Replace replace = (MembershipChange.Replace) change;
-    int leaving = replace.nodeId() == replace.by().nodeId() ? 0 : replace.nodeId();
-    return new ManagedMembers(catalog, replace.by(), leaving, false).run();
+    ManagedMembers members =
+        switch (change) {
+          case MembershipChange.Add(Member member) -> new ManagedMembers(catalog, member, 0, true);
+          case MembershipChange.Remove(int node) -> new ManagedMembers(catalog, null, node, true);
+          case MembershipChange.Replace(int node, Member by) ->
+              new ManagedMembers(catalog, by, node == by.nodeId() ? 0 : node, false);
+        };
+    return members.run();
   }
 
   private boolean isJoining(Layout.Host host) {

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.operations;
 
+import com.google.common.base.Joiner;
+import com.google.common.collect.Lists;
 import com.google.common.primitives.Ints;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
@@ -34,17 +36,16 @@ public final class Names {
       } else if (List.of(Parameter.ID, Parameter.DOWN, Parameter.STOPPED).contains(parameter)) {
         words.set(
             i,
-            Parameter.words(word).stream()
-                .map(each -> Integer.toString(nodeOf(node, each)))
-                .collect(Collectors.joining(",")));
+            Joiner.on(',')
+                .join(Lists.transform(Parameter.words(word), each -> nodeOf(node, each))));
       }
     }
     return new Request(request.operation(), words, request.node());
   }
 
   private static void requireShardsAllowed(Operation operation, Node node, String word) {
-    if (operation.shardUse() == ShardUse.REFUSED) {
-      ShardRequests.refusal(node, word, '"' + operation.name() + '"', operation.whyOneGroup())
+    if (operation.shardUse == ShardUse.REFUSED) {
+      ShardRequests.refusal(node, word, '"' + operation.name() + '"', operation.whyOneGroup)
           .ifPresent(refusal -> {
             throw refusal;
           });
@@ -54,26 +55,24 @@ public final class Names {
   /** A number is a name only if no group has it as its id. So a result stays as it is. */
   private static int groupOf(Node node, String word) {
     Integer id = Ints.tryParse(word);
-    boolean isNumber = id != null && id >= 0;
     Optional<Catalog> catalog = LayoutRows.catalogOf(node);
     if (id != null
         && (node.groups().contains(id) || catalog.flatMap(all -> all.nameOf(id)).isPresent())) {
       return id;
     }
-    return catalog
-        .flatMap(all -> all.layout().group(word))
-        .map(Layout.Group::id)
-        .or(() -> catalog.filter(all -> word.equals(Labels.CATALOG_NAME)).map(all -> Catalog.GROUP))
-        .or(() -> isNumber ? Optional.ofNullable(id) : Optional.empty())
-        .orElseThrow(() ->
-            new NodeException(
-                Status.INVALID_NODE,
-                "There is no group \""
-                    + word
-                    + "\". "
-                    + (catalog.isPresent()
-                        ? "\"placement\" lists the groups"
-                        : "Static groups have numbers, which \"groups\" lists")));
+    Optional<Layout.Group> named = catalog.flatMap(all -> all.layout().group(word));
+    if (named.isPresent()) {
+      return named.get().id();
+    } else if (catalog.isPresent() && word.equals(Labels.CATALOG_NAME)) {
+      return Catalog.GROUP;
+    } else if (id != null && id >= 0) {
+      return id;
+    }
+    String advice =
+        catalog.isPresent()
+            ? "\"placement\" lists the groups"
+            : "Static groups have numbers, which \"groups\" lists";
+    throw new NodeException(Status.INVALID_NODE, "There is no group \"" + word + "\". " + advice);
   }
 
   /**
@@ -133,7 +132,7 @@ public final class Names {
    */
   static Request requireKnown(Request request, Node door) {
     boolean hasId =
-        request.argument(Parameter.ID).isPresent() && !request.operation().changesMembers();
+        request.argument(Parameter.ID).isPresent() && !request.operation().changesMembers;
     for (int id : List.of(request.node(), hasId ? request.number(Parameter.ID) : 0)) {
       if (id != 0
           && LayoutRows.catalogOf(door).isPresent()

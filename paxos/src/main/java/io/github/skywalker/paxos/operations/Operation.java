@@ -5,6 +5,7 @@ import io.github.skywalker.api.Status;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,24 +30,27 @@ public final class Operation {
   private final String name;
   private final boolean isReadOnly;
   private final String help;
-  private final BiFunction<Node, Request, CompletableFuture<List<Row>>> effect;
+  final BiFunction<Node, Request, CompletableFuture<List<Row>>> effect;
   private String wireName;
   private List<String> aliases = List.of();
   private List<Parameter> parameters = List.of();
   private Scope scope = Scope.ANY_NODE;
-  private ShardUse shardUse = ShardUse.REFUSED;
-  private String whyOneGroup = "it concerns one group";
+  ShardUse shardUse = ShardUse.REFUSED;
+
+  /** Why an operation that refuses shards needs a single group. */
+  String whyOneGroup = "it concerns one group";
+
   private String warning = "";
   private String task = "Other tasks";
   private boolean needsCatalog;
   private boolean needsFullNode;
-  private boolean changesMembers;
+  boolean changesMembers;
   private boolean drains;
   private boolean saves;
-  private @Nullable Operation preview;
-  private BiFunction<Request, List<Row>, String> view =
+  @Nullable Operation preview;
+  BiFunction<Request, List<Row>, String> view =
       (request, rows) -> Views.table(rows, "group", "status", "detail");
-  private BiFunction<Request, List<Row>, String> complaint = (request, rows) -> "";
+  BiFunction<Request, List<Row>, String> complaint = (request, rows) -> "";
   private Predicate<Report> success = report -> report.all(Operation::isOk);
 
   /**
@@ -101,6 +105,14 @@ public final class Operation {
     return this;
   }
 
+  /** Lets each full node run the operation in its replicas of the named groups, or of all. */
+  Operation inEachReplica() {
+    return onFullNodes()
+        .takes(Parameter.ANY_GROUP)
+        .withShards(ShardUse.ON_EACH_NODE)
+        .runsOn(Scope.EACH_NODE);
+  }
+
   Operation refusesShards(String because) {
     whyOneGroup = because;
     return this;
@@ -111,15 +123,6 @@ public final class Operation {
    */
   public boolean mayNotApply() {
     return shardUse == ShardUse.WHERE_IT_APPLIES;
-  }
-
-  ShardUse shardUse() {
-    return shardUse;
-  }
-
-  /** Returns why an operation that refuses shards needs a single group. */
-  String whyOneGroup() {
-    return whyOneGroup;
   }
 
   Operation runsOn(Scope nodes) {
@@ -151,10 +154,6 @@ public final class Operation {
     return this;
   }
 
-  boolean changesMembers() {
-    return changesMembers;
-  }
-
   Operation draining() {
     drains = true;
     return this;
@@ -178,6 +177,16 @@ public final class Operation {
 
   Operation shows(String... columns) {
     return shows((request, rows) -> Views.table(rows, columns));
+  }
+
+  Operation shows(Function<List<Row>, String> text) {
+    return shows((request, rows) -> text.apply(rows));
+  }
+
+  /** Shows a sentence after a success, and a prefix with the reason of each refusal. */
+  Operation confirms(String sentence, String refusal) {
+    return shows(rows -> Views.ifOk(rows, sentence))
+        .complains((request, rows) -> Views.refusals(rows, refusal));
   }
 
   Operation shows(BiFunction<Request, List<Row>, String> text) {
@@ -236,10 +245,6 @@ public final class Operation {
     return needsFullNode;
   }
 
-  @Nullable Operation preview() {
-    return preview;
-  }
-
   /** One sentence on the effect. */
   public String help() {
     return help;
@@ -275,18 +280,6 @@ public final class Operation {
   /** Whether a result counts as a success, for an exit code or the status of an answer. */
   public boolean isSuccess(Report report) {
     return success.test(report);
-  }
-
-  BiFunction<Node, Request, CompletableFuture<List<Row>>> effect() {
-    return effect;
-  }
-
-  BiFunction<Request, List<Row>, String> view() {
-    return view;
-  }
-
-  BiFunction<Request, List<Row>, String> complaint() {
-    return complaint;
   }
 
   /**

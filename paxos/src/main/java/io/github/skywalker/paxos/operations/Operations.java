@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.operations;
 
+import static io.github.skywalker.paxos.operations.Definition.define;
 import static io.github.skywalker.paxos.operations.Operation.Scope.EACH_NODE;
 import static io.github.skywalker.paxos.operations.Operation.Scope.NAMED_NODE;
 import static io.github.skywalker.paxos.operations.Parameter.ANY_GROUP;
@@ -22,8 +23,6 @@ import static io.github.skywalker.paxos.operations.Parameter.TYPE;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.primitives.Ints;
-import io.github.skywalker.api.Catalog;
-import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
@@ -31,7 +30,6 @@ import io.github.skywalker.api.NodeControl;
 import io.github.skywalker.api.NodeException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -47,13 +45,9 @@ public final class Operations {
               task("Move masters", masters()),
               task("Maintain and upgrade", storage()),
               task("Deploy a release", versions()),
-              task(
-                  "Repair a machine",
-                  CommandOperations.all().stream().map(Operation::onFullNodes).toList()),
+              task("Repair a machine", onFullNodes(CommandOperations.all())),
               task("Repair a machine", DisputeOperations.all()),
-              task(
-                  "Feeds and messages",
-                  FeedOperations.all().stream().map(Operation::onFullNodes).toList()),
+              task("Feeds and messages", onFullNodes(FeedOperations.all())),
               task("See the placement", layout()),
               task("Manage groups", catalog()),
               task("Manage nodes", nodes()))
@@ -64,6 +58,10 @@ public final class Operations {
 
   private static List<Operation> task(String title, List<Operation> operations) {
     return operations.stream().map(each -> each.inTask(title)).toList();
+  }
+
+  private static List<Operation> onFullNodes(List<Operation> operations) {
+    return operations.stream().map(Operation::onFullNodes).toList();
   }
 
   /** Returns the operation with a name or an alias. */
@@ -105,61 +103,46 @@ public final class Operations {
 
   private static List<Operation> reports() {
     return List.of(
-        new Operation(
+        define(
                 "status",
-                true,
-                "Prints the state of each node; fails unless all can serve all their groups.",
-                (node, request) -> Effects.status(node))
+                "Prints the state of each node; fails unless all can serve all their groups.")
+            .reads((node, request) -> Effects.status(node))
             .shows((request, rows) ->
                 Views.withProblems(rows, "node", "address", "state", "version", "groups", "masters")
                     + Views.notes(rows))
             .succeedsIf(report -> report.all(row -> row.is("state", "READY"))),
-        reads(
+        define(
                 "health",
-                "Prints why a node cannot serve all groups; fails unless all nodes are ready.",
-                node -> List.of(Effects.health(node)))
+                "Prints why a node cannot serve all groups; fails unless all nodes are ready.")
+            .lists(node -> List.of(Effects.health(node)))
             .runsOn(EACH_NODE)
             .shows((request, rows) -> Views.withProblems(rows, "node", "ready"))
             .succeedsIf(report -> report.all(row -> row.is("ready", true))),
-        reads(
-                "groups",
-                "Prints the master, the members and the problem of each group.",
-                node -> CatalogEffects.notingOwnGroups(node, Effects.groups(node)))
+        define("groups", "Prints the master, the members and the problem of each group.")
+            .lists(node -> CatalogEffects.notingOwnGroups(node, Effects.groups(node)))
             .shows("group", "master", "members", "chosenUpTo", "checkpoint", "problem"),
-        reads(
-                "report",
-                "Prints the role and the progress of each node in each group.",
-                perGroup(Effects::progress))
+        define("report", "Prints the role and the progress of each node in each group.")
+            .lists(perGroup(Effects::progress))
             .runsOn(EACH_NODE)
-            .shows((request, rows) -> Views.progress(rows))
+            .shows(Views::progress)
             .succeedsIf(report -> true),
-        reads(
-                "fetches",
-                "Prints the checkpoints that nodes are fetching from others.",
-                Effects::fetches)
+        define("fetches", "Prints the checkpoints that nodes are fetching from others.")
+            .lists(Effects::fetches)
             .runsOn(EACH_NODE)
             .shows("group", "node", "fetchingFrom", "fetchedBytes", "totalBytes"),
-        reads(
-                "formats",
-                "Prints the data format that each node uses, and its newest one.",
-                node -> List.of(Effects.formats(node, node.formats())))
+        define("formats", "Prints the data format that each node uses, and its newest one.")
+            .lists(node -> List.of(Effects.formats(node, node.formats())))
             .runsOn(EACH_NODE)
             .shows("node", "format", "newest", "finalized"),
-        new Operation(
-                "check-backup",
-                true,
-                "Fails if the service refuses a backup at present.",
-                (node, request) ->
-                    node.control()
-                        .backupStamp()
-                        .thenApply(stamp -> List.of(new Row().with("stamp", stamp))))
+        define("check-backup", "Fails if the service refuses a backup at present.")
+            .reads((node, request) ->
+                node.control()
+                    .backupStamp()
+                    .thenApply(stamp -> List.of(new Row().with("stamp", stamp))))
             .onFullNodes()
             .says("The service allows a backup."),
-        new Operation(
-                "check-stop",
-                true,
-                "Fails if a group could not continue without this node.",
-                (node, request) -> Effects.canStop(node, request.number(ID)))
+        define("check-stop", "Fails if a group could not continue without this node.")
+            .reads((node, request) -> Effects.canStop(node, request.number(ID)))
             .formerly("can-stop")
             .takes(ID)
             .shows(Views::stopCheck)
@@ -168,34 +151,27 @@ public final class Operations {
 
   private static List<Operation> members() {
     return List.of(
-        reads(
-                "members",
-                "Prints the members and followers of each group.",
-                node -> CatalogEffects.notingOwnGroups(node, Effects.members(node)))
-            .shows((request, rows) -> Views.members(rows)),
-        changesMembers(
-                "add-member",
-                "Makes a follower a member of all groups.",
-                request -> new MembershipChange.Add(request.member()))
+        define("members", "Prints the members and followers of each group.")
+            .lists(node -> CatalogEffects.notingOwnGroups(node, Effects.members(node)))
+            .shows(Views::members),
+        define("add-member", "Makes a follower a member of all groups.")
+            .changesMembers(request -> new MembershipChange.Add(request.member()))
             .takes(MEMBER),
-        changesMembers(
-                "replace-member",
-                "Replaces a member with a follower in all groups.",
+        define("replace-member", "Replaces a member with a follower in all groups.")
+            .changesMembers(
                 request -> new MembershipChange.Replace(request.number(ID), request.member()))
             .takes(ID, MEMBER)
             .warns("Node {id} will no longer be a member of any group. {member} takes its place."),
-        changesMembers(
-                "remove-member",
-                "Removes a member from all groups.",
-                request -> new MembershipChange.Remove(request.number(ID)))
+        define("remove-member", "Removes a member from all groups.")
+            .changesMembers(request -> new MembershipChange.Remove(request.number(ID)))
             .takes(ID)
             .warns(
                 "Node {id} will no longer be a member of any group. The groups may then survive"
                     + " fewer failures."),
-        changes(
+        define(
                 "update-addresses",
-                "Stores the present addresses of all nodes in the log, after nodes have moved.",
-                (node, request) -> Effects.updateAddresses(node))
+                "Stores the present addresses of all nodes in the log, after nodes have moved.")
+            .changes((node, request) -> Effects.updateAddresses(node))
             .onFullNodes()
             .runsOn(EACH_NODE)
             .shows("node", "group", "status", "version", "detail")
@@ -207,14 +183,13 @@ public final class Operations {
 
   private static List<Operation> masters() {
     return List.of(
-        reads("masters", "Prints the master of each group.", ownGroups(Effects::master))
+        define("masters", "Prints the master of each group.")
+            .lists(ownGroups(Effects::master))
             .alias("master")
-            .shows((request, rows) -> Views.masters(rows)),
-        changes(
-                "move-master",
-                "Makes a member the master of a group.",
-                (node, request) ->
-                    Effects.moveMaster(node, request.number(GROUP), request.number(ID)))
+            .shows(Views::masters),
+        define("move-master", "Makes a member the master of a group.")
+            .changes((node, request) ->
+                Effects.moveMaster(node, request.number(GROUP), request.number(ID)))
             .formerly("transfer-master")
             .onFullNodes()
             .takes(GROUP, ID)
@@ -225,80 +200,63 @@ public final class Operations {
                 Views.refusals(
                     rows,
                     "Group " + RowLabels.cell(rows.getFirst(), "group") + " keeps its master")),
-        changes(
-                "retire-master",
-                "Makes the master of a group hand over to another member.",
-                (node, request) ->
-                    Effects.inGroups(
-                        List.of(request.number(GROUP)), node.control().local()::retireMaster))
+        define("retire-master", "Makes the master of a group hand over to another member.")
+            .changes((node, request) ->
+                Effects.inGroups(
+                    List.of(request.number(GROUP)), node.control().local()::retireMaster))
             .takes(GROUP)
             .refusesShards("each shard has its own master. \"share-masters\" spreads them")
             .runsOn(NAMED_NODE),
-        changes(
-                "share-masters",
-                "Makes the nodes share the masters evenly during the next seconds.",
-                (node, request) ->
-                    node.control()
-                        .shareMasters()
-                        .thenApply(result -> List.of(Effects.add(new Row(), result))))
+        define("share-masters", "Makes the nodes share the masters evenly during the next seconds.")
+            .changes((node, request) ->
+                node.control()
+                    .shareMasters()
+                    .thenApply(result -> List.of(Effects.add(new Row(), result))))
             .formerly("balance")
-            .shows((request, rows) ->
-                Views.ifOk(rows, "The nodes share the masters evenly during the next seconds."))
-            .complains((request, rows) -> Views.refusals(rows, "Not all nodes have begun")));
+            .confirms(
+                "The nodes share the masters evenly during the next seconds.",
+                "Not all nodes have begun"));
   }
 
   private static List<Operation> storage() {
     return List.of(
-        changes(
-                "checkpoint",
-                "Takes a checkpoint on each node, and waits for the results.",
-                Effects::checkpoints)
-            .onFullNodes()
-            .takes(ANY_GROUP)
-            .withShards(ShardUse.ON_EACH_NODE)
-            .runsOn(EACH_NODE)
-            .shows((request, rows) -> Views.checkpoints(rows)),
-        changesLocalGroups(
-            "pause-log-cleaner",
-            "Stops the deletion of old log entries, until the next start.",
-            NodeControl::pauseLogCleaner),
-        changesLocalGroups(
-            "resume-log-cleaner",
-            "Lets the nodes delete old log entries again.",
-            NodeControl::resumeLogCleaner),
-        changes(
-                "remove-group",
-                "Removes a group and its data from one node.",
-                (node, request) ->
-                    Effects.inGroups(
-                        List.of(request.number(GROUP)), group -> Effects.removeGroup(node, group)))
+        define("checkpoint", "Takes a checkpoint on each node, and waits for the results.")
+            .changes(Effects::checkpoints)
+            .inEachReplica()
+            .shows(Views::checkpoints),
+        define("pause-log-cleaner", "Stops the deletion of old log entries, until the next start.")
+            .changesLocalGroups(NodeControl::pauseLogCleaner),
+        define("resume-log-cleaner", "Lets the nodes delete old log entries again.")
+            .changesLocalGroups(NodeControl::resumeLogCleaner),
+        define("remove-group", "Removes a group and its data from one node.")
+            .changes((node, request) ->
+                Effects.inGroups(
+                    List.of(request.number(GROUP)), group -> Effects.removeGroup(node, group)))
             .takes(GROUP)
             .refusesShards("it is meant for static groups. \"delete-group\" deletes all shards")
             .runsOn(NAMED_NODE)
             .warns(
                 "Node {node} will delete the log and the checkpoints of group {group}, and can"
                     + " never open it again."),
-        changes(
+        define(
                 "finalize-upgrade",
-                "Switches all nodes to the newest data format, after an upgrade.",
-                (node, request) ->
-                    node.control()
-                        .finalizeUpgrade()
-                        .thenApply(formats -> List.of(Effects.formats(node, formats))))
+                "Switches all nodes to the newest data format, after an upgrade.")
+            .changes((node, request) ->
+                node.control()
+                    .finalizeUpgrade()
+                    .thenApply(formats -> List.of(Effects.formats(node, formats))))
             .alias("finalize")
             .warns(
                 "All nodes will use the newest data format for good. Earlier versions can no longer"
                     + " read their data.")
             .shows("node", "format", "newest", "finalized"),
-        changes(
-                "reset-time",
-                "Sets the time of groups to the clocks, after the clocks were wrong.",
-                (node, request) ->
-                    Effects.inGroups(request.groupsOf(node), node.control()::resetTime)
-                        .thenApply(rows ->
-                            request.arguments().isEmpty()
-                                ? CatalogEffects.notingOwnGroups(node, rows)
-                                : rows))
+        define("reset-time", "Sets the time of groups to the clocks, after the clocks were wrong.")
+            .changes((node, request) ->
+                Effects.inGroups(request.groupsOf(node), node.control()::resetTime)
+                    .thenApply(rows ->
+                        request.arguments().isEmpty()
+                            ? CatalogEffects.notingOwnGroups(node, rows)
+                            : rows))
             .onFullNodes()
             .takes(ANY_GROUP)
             .withShards(ShardUse.EACH)
@@ -309,15 +267,9 @@ public final class Operations {
 
   private static List<Operation> versions() {
     return List.of(
-        new Operation(
-                "versions",
-                true,
-                "Prints the version of each machine on each node, and in its group.",
-                (node, request) -> completedFuture(VersionEffects.versions(node, request)))
-            .onFullNodes()
-            .takes(ANY_GROUP)
-            .withShards(ShardUse.ON_EACH_NODE)
-            .runsOn(EACH_NODE)
+        define("versions", "Prints the version of each machine on each node, and in its group.")
+            .reads((node, request) -> completedFuture(VersionEffects.versions(node, request)))
+            .inEachReplica()
             .shows(
                 "group",
                 "machine",
@@ -328,14 +280,11 @@ public final class Operations {
                 "conversion:")
             .complains(VersionEffects::complaint)
             .succeedsIf(VersionEffects::isSuccess),
-        changes(
+        define(
                 "raise-versions",
-                "Raises the versions of groups to those of their machines, after a rollout.",
-                VersionEffects::raise)
-            .onFullNodes()
-            .takes(ANY_GROUP)
-            .withShards(ShardUse.ON_EACH_NODE)
-            .runsOn(EACH_NODE)
+                "Raises the versions of groups to those of their machines, after a rollout.")
+            .changes(VersionEffects::raise)
+            .inEachReplica()
             .warns(
                 "The groups ({group}) will use the newest versions of their machines for good."
                     + " Earlier releases can no longer run them.")
@@ -346,122 +295,93 @@ public final class Operations {
 
   private static List<Operation> layout() {
     return List.of(
-        readsLayout(
-                "zones",
-                "Prints the nodes of a managed cluster by zone, with their replicas.",
-                (node, layout, request) -> completedFuture(layout.nodes()))
-            .shows((request, rows) -> LayoutViews.nodes(rows)),
-        readsLayout(
-                "disks",
-                "Prints the free space of each managed node, and the size of its groups.",
-                (node, layout, request) -> completedFuture(layout.nodes()))
-            .shows((request, rows) -> LayoutViews.disks(rows)),
-        readsLayout(
+        define("zones", "Prints the nodes of a managed cluster by zone, with their replicas.")
+            .readsLayout((node, layout, request) -> completedFuture(layout.nodes()))
+            .shows(LayoutViews::nodes),
+        define("disks", "Prints the free space of each managed node, and the size of its groups.")
+            .readsLayout((node, layout, request) -> completedFuture(layout.nodes()))
+            .shows(LayoutViews::disks),
+        define(
                 "placement",
-                "Prints the nodes of each managed group, and the replicas that it lacks.",
-                (node, layout, request) ->
-                    completedFuture(
-                        layout
-                            .find(request.text(SEARCH), request.text(LACKING).equals("true"))
-                            .map(layout::placement)
-                            .toList()))
+                "Prints the nodes of each managed group, and the replicas that it lacks.")
+            .readsLayout((node, layout, request) ->
+                completedFuture(
+                    layout
+                        .find(request.text(SEARCH), request.text(LACKING).equals("true"))
+                        .map(layout::placement)
+                        .toList()))
             .takes(SEARCH, LACKING)
             .shows(LayoutViews::placement),
-        readsLayout(
-                "moves",
-                "Prints the moves of replicas that are in progress.",
-                (node, layout, request) -> layout.moves(node.control(), Integer.MAX_VALUE))
-            .shows((request, rows) -> LayoutViews.moves(rows)));
+        define("moves", "Prints the moves of replicas that are in progress.")
+            .readsLayout((node, layout, request) -> layout.moves(node.control(), Integer.MAX_VALUE))
+            .shows(LayoutViews::moves));
   }
 
   private static List<Operation> catalog() {
     return List.of(
-        changesCatalog(
-                "create-group",
-                "Creates a managed group.",
-                (catalog, request) ->
-                    catalog
-                        .createGroup(
-                            request.text(NAME), request.text(TYPE), request.number(REPLICAS))
-                        .thenApply(id -> CatalogEffects.named(request).with("group", id)))
+        define("create-group", "Creates a managed group.")
+            .changesCatalog((catalog, request) ->
+                catalog
+                    .createGroup(request.text(NAME), request.text(TYPE), request.number(REPLICAS))
+                    .thenApply(id -> CatalogEffects.named(request).with("group", id)))
             .says("Group \"{name}\" has the number {group}.")
             .onFullNodes()
             .takes(NAME, TYPE, REPLICAS),
-        changes("create-shards", "Creates shards.", CatalogEffects::createShards)
+        define("create-shards", "Creates shards.")
+            .changes(CatalogEffects::createShards)
             .onlyManaged()
             .says("\"{name}\" has {count} shards.")
             .onFullNodes()
             .takes(SHARDS_NAME, TYPE, COUNT, REPLICAS),
-        changesCatalog(
-                "split-shards",
-                "Doubles the number of shards while they serve.",
-                CatalogEffects::splitShards)
+        define("split-shards", "Doubles the number of shards while they serve.")
+            .changesCatalog(CatalogEffects::splitShards)
             .says("\"{name}\" has {serving} of {count} shards.")
             .onFullNodes()
             .takes(SHARDS_NAME, Parameter.ANY_COUNT),
-        changesCatalog(
-                "delete-group",
-                "Deletes a managed group with all its data.",
-                (catalog, request) ->
-                    (request.text(FORCE).equals("true")
-                            ? catalog.forceDeleteGroup(request.text(NAME))
-                            : catalog.deleteGroup(request.text(NAME)))
-                        .thenApply(done -> CatalogEffects.named(request)))
+        define("delete-group", "Deletes a managed group with all its data.")
+            .changesGroup((catalog, name, request) ->
+                request.text(FORCE).equals("true")
+                    ? catalog.forceDeleteGroup(name)
+                    : catalog.deleteGroup(name))
             .says("Group \"{name}\" is deleted.")
             .takes(NAME, FORCE)
             .warns(
                 "All nodes will delete the log and the checkpoints of group \"{name}\" for good."),
-        changesCatalog(
-                "delete-lost-group",
-                "Deletes a managed group whose majority is lost for good.",
-                (catalog, request) ->
-                    catalog
-                        .deleteLostGroup(
-                            request.text(NAME), Parameter.nodeIds(request.text(Parameter.STOPPED)))
-                        .thenApply(done -> CatalogEffects.named(request)))
+        define("delete-lost-group", "Deletes a managed group whose majority is lost for good.")
+            .changesGroup((catalog, name, request) ->
+                catalog.deleteLostGroup(name, Parameter.nodeIds(request.text(Parameter.STOPPED))))
             .says("Group \"{name}\" is deleted.")
             .takes(NAME, Parameter.STOPPED)
             .warns(
                 "All nodes will delete group \"{name}\" for good. If the nodes {stopped} still run,"
                     + " they acknowledge writes that are lost."),
-        changesCatalog(
-                "delete-shards",
-                "Deletes all shards with a name, and all their data.",
-                (catalog, request) ->
-                    catalog
-                        .deleteShards(request.text(NAME))
-                        .thenApply(done -> CatalogEffects.named(request)))
+        define("delete-shards", "Deletes all shards with a name, and all their data.")
+            .changesGroup((catalog, name, _) -> catalog.deleteShards(name))
             .says("The shards \"{name}\" are deleted.")
             .takes(NAME)
             .warns(
                 "All nodes will delete the logs and the checkpoints of the shards \"{name}\" for"
                     + " good."),
-        changesCatalog(
-                "set-replicas",
-                "Sets the number of replicas of a managed group.",
-                (catalog, request) ->
-                    catalog
-                        .setReplicas(request.text(NAME), request.number(REPLICAS))
-                        .thenApply(done ->
-                            CatalogEffects.named(request).with("wanted", request.number(REPLICAS))))
+        define("set-replicas", "Sets the number of replicas of a managed group.")
+            .changesCatalog((catalog, request) ->
+                catalog
+                    .setReplicas(request.text(NAME), request.number(REPLICAS))
+                    .thenApply(done ->
+                        CatalogEffects.named(request).with("wanted", request.number(REPLICAS))))
             .says(
                 "The number of replicas of group \"{name}\" is set to {wanted}. \"placement\" shows"
                     + " the present ones.")
             .takes(NAME, REPLICAS),
-        changesCatalog(
-                "prefer-zone",
-                "Names the zone for the master of a managed group.",
-                CatalogEffects::preferZone)
+        define("prefer-zone", "Names the zone for the master of a managed group.")
+            .changesCatalog(CatalogEffects::preferZone)
             .shows((request, rows) -> LayoutViews.preference(rows.get(0)))
             .takes(NAME, ANY_ZONE),
-        changesCatalog(
-                "adopt-group",
-                "Converts a static group to a managed one.",
-                (catalog, request) ->
-                    catalog
-                        .adoptGroup(request.number(GROUP), request.text(NAME), request.text(TYPE))
-                        .thenApply(done ->
-                            CatalogEffects.named(request).with("group", request.number(GROUP))))
+        define("adopt-group", "Converts a static group to a managed one.")
+            .changesCatalog((catalog, request) ->
+                catalog
+                    .adoptGroup(request.number(GROUP), request.text(NAME), request.text(TYPE))
+                    .thenApply(
+                        done -> CatalogEffects.named(request).with("group", request.number(GROUP))))
             .says("Group {group} is managed, and has the name \"{name}\".")
             .takes(GROUP, NAME, TYPE)
             .refusesShards("it converts a static group, and shards are managed"));
@@ -469,85 +389,39 @@ public final class Operations {
 
   private static List<Operation> nodes() {
     return List.of(
-        changesCatalog(
-                "drain",
-                "Moves all replicas away from a node of a managed cluster.",
-                (catalog, request) ->
-                    CatalogEffects.onNode(catalog, request.text(TARGET), catalog::drain))
-            .shows((request, rows) -> LayoutViews.drain(rows))
+        define("drain", "Moves all replicas away from a node of a managed cluster.")
+            .changesCatalog((catalog, request) ->
+                CatalogEffects.onNode(catalog, request.text(TARGET), catalog::drain))
+            .shows(LayoutViews::drain)
             .takes(TARGET)
             .draining(),
-        changesCatalog(
-                "undrain",
-                "Gives a drained node its share of the replicas again.",
-                (catalog, request) ->
-                    CatalogEffects.onNode(catalog, request.text(TARGET), catalog::undrain))
+        define("undrain", "Gives a drained node its share of the replicas again.")
+            .changesCatalog((catalog, request) ->
+                CatalogEffects.onNode(catalog, request.text(TARGET), catalog::undrain))
             .says("Node {node} at {address} takes replicas again.")
             .takes(TARGET),
-        changesCatalog(
-                "move",
-                "Moves one replica of a managed group to another node.",
-                CatalogEffects::move)
+        define("move", "Moves one replica of a managed group to another node.")
+            .changesCatalog(CatalogEffects::move)
             .says(
                 "Group \"{name}\" moves from {fromAddress} to {toAddress}. \"moves\" shows the"
                     + " progress.")
             .takes(NAMED_GROUP, FROM, TO)
             .refusesShards(
                 "each shard has its own members. \"drain\" moves all replicas of a node"),
-        changes(
-                "init",
-                "Founds a new cluster. Run it once, and never after a loss of disks.",
-                (node, request) ->
-                    node.control()
-                        .foundCluster()
-                        .thenApply(id -> List.of(new Row().with("cluster", id))))
+        define("init", "Founds a new cluster. Run it once, and never after a loss of disks.")
+            .changes((node, request) ->
+                node.control()
+                    .foundCluster()
+                    .thenApply(id -> List.of(new Row().with("cluster", id))))
             .says("The node belongs to the cluster {cluster}."),
-        changesCatalog(
-                "pause-moves",
-                "Cancels the moves of replicas, and starts no others.",
-                (catalog, request) ->
-                    catalog.pauseMoves().thenApply(done -> new Row().with("paused", true)))
+        define("pause-moves", "Cancels the moves of replicas, and starts no others.")
+            .changesCatalog((catalog, request) ->
+                catalog.pauseMoves().thenApply(done -> new Row().with("paused", true)))
             .says("Moves are paused. Lost replicas are not replaced before \"resume-moves\"."),
-        changesCatalog(
-                "resume-moves",
-                "Lets the cluster move replicas again.",
-                (catalog, request) ->
-                    catalog.resumeMoves().thenApply(done -> new Row().with("paused", false)))
+        define("resume-moves", "Lets the cluster move replicas again.")
+            .changesCatalog((catalog, request) ->
+                catalog.resumeMoves().thenApply(done -> new Row().with("paused", false)))
             .says("Replicas are moved again."));
-  }
-
-  /** Makes the rows of an operation from the layout of a managed cluster. */
-  private interface LayoutReader {
-    CompletableFuture<List<Row>> read(Node node, LayoutRows layout, Request request);
-  }
-
-  private static Operation readsLayout(String name, String help, LayoutReader reader) {
-    return new Operation(
-            name,
-            true,
-            help,
-            (node, request) -> {
-              LayoutRows layout = new LayoutRows(CatalogEffects.joinedCatalog(node).layout());
-              return reader
-                  .read(node, layout, request)
-                  .thenApply(rows -> Effects.withNotes(rows, layout.notes()));
-            })
-        .onlyManaged();
-  }
-
-  /** Creates an operation that makes one call of the catalog. */
-  private static Operation changesCatalog(
-      String name, String help, BiFunction<Catalog, Request, CompletableFuture<Row>> call) {
-    return changes(
-            name,
-            help,
-            (node, request) ->
-                call.apply(CatalogEffects.joinedCatalog(node), request).thenApply(List::of))
-        .onlyManaged();
-  }
-
-  private static Operation reads(String name, String help, Function<Node, List<Row>> rows) {
-    return new Operation(name, true, help, (node, request) -> completedFuture(rows.apply(node)));
   }
 
   private static Function<Node, List<Row>> perGroup(BiFunction<Node, Integer, Row> row) {
@@ -556,41 +430,5 @@ public final class Operations {
 
   private static Function<Node, List<Row>> ownGroups(BiFunction<Node, Integer, Row> row) {
     return node -> CatalogEffects.notingOwnGroups(node, perGroup(row).apply(node));
-  }
-
-  private static Operation changes(
-      String name, String help, BiFunction<Node, Request, CompletableFuture<List<Row>>> effect) {
-    return new Operation(name, false, help, effect);
-  }
-
-  private static Operation changesMembers(
-      String name, String help, Function<Request, MembershipChange> change) {
-    return changes(
-            name, help, (node, request) -> Effects.changeMembers(node, change.apply(request)))
-        .onFullNodes()
-        .changingMembers()
-        .shows("group", "status", "version", "detail")
-        .complains(
-            (request, rows) -> "Some groups were not changed. It is safe to repeat the command.\n");
-  }
-
-  /** Creates an operation that each node runs for one of its groups, or for all. */
-  private static Operation changesLocalGroups(
-      String name,
-      String help,
-      BiFunction<NodeControl, Integer, CompletableFuture<ControlResult>> call) {
-    return changes(
-            name,
-            help,
-            (node, request) ->
-                Effects.inGroups(
-                        request.groupsOf(node), group -> call.apply(node.control().local(), group))
-                    .thenApply(rows ->
-                        rows.stream().map(row -> row.with("node", node.self().nodeId())).toList()))
-        .onFullNodes()
-        .takes(ANY_GROUP)
-        .withShards(ShardUse.ON_EACH_NODE)
-        .runsOn(EACH_NODE)
-        .shows("group", "node", "status", "detail");
   }
 }

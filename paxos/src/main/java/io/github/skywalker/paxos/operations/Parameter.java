@@ -36,22 +36,14 @@ public record Parameter(
   }
 
   static final Parameter GROUP = name("group", "the name or the number of a group");
-  static final Parameter ANY_GROUP =
-      new Parameter("group", GROUP.help + "; default: all groups", Kind.TEXT, true, GROUP.check);
+  static final Parameter ANY_GROUP = GROUP.optional(GROUP.help + "; default: all groups");
 
   /** A node that is an argument of an operation, or the node on which an operation runs. */
   public static final Parameter ID = node("id", "the id of a node, or its host:port");
 
   /** A node that joins. Front ends repeat the operation as long as this node catches up. */
   public static final Parameter MEMBER =
-      new Parameter(
-          "member",
-          "id=host:port, with the port for other nodes",
-          Kind.TEXT,
-          false,
-          word -> {
-            var _ = Member.parse(word);
-          });
+      text("member", "id=host:port, with the port for other nodes", Member::parse);
 
   /** A node of a managed cluster. */
   static final Parameter TARGET =
@@ -65,26 +57,15 @@ public record Parameter(
   static final Parameter NAMED_GROUP = name("group", "the name or the number of a managed group");
 
   static final Parameter NAME = name("name", "the name of a group");
-  static final Parameter SHARDS_NAME =
-      new Parameter("name", "the name of the shards", Kind.TEXT, false, Shard::checkName);
+  static final Parameter SHARDS_NAME = text("name", "the name of the shards", Shard::checkName);
   static final Parameter COUNT =
       number("count", "a number of shards from 1 to " + Shard.MAX_COUNT, 1, Shard.MAX_COUNT);
   static final Parameter ANY_COUNT =
-      new Parameter(
-          "count",
-          "the wanted number of shards; default: twice the present one",
-          Kind.NUMBER,
-          true,
-          COUNT.check);
+      COUNT.optional("the wanted number of shards; default: twice the present one");
   static final Parameter CONSUMER = name("consumer", "the name of a consumer");
   static final Parameter TYPE = name("type", "the type of a group");
   static final Parameter ANY_ZONE =
-      new Parameter(
-          "zone",
-          "the name of a zone; default: no preference",
-          Kind.TEXT,
-          true,
-          word -> Catalog.checkName("the name of a zone", word));
+      name("zone", "the name of a zone").optional("the name of a zone; default: no preference");
   static final Parameter REPLICAS =
       number(
           "replicas",
@@ -103,17 +84,7 @@ public record Parameter(
       flag("force", "drops the messages of the group that have no reply");
 
   static final Parameter INSTANCE =
-      new Parameter(
-          "instance",
-          "the number of an instance",
-          Kind.TEXT,
-          false,
-          word -> {
-            Long number = Longs.tryParse(word);
-            if (number == null || number < 1) {
-              throw new IllegalArgumentException("Expected the number of an instance; got " + word);
-            }
-          });
+      text("instance", "the number of an instance", Parameter::checkInstance);
 
   static final Parameter COMMAND = number("command", "the number of a command in its instance", 1);
 
@@ -124,17 +95,13 @@ public record Parameter(
               + " command discards that state",
           Kind.TEXT,
           true,
-          word -> {
-            words(word).forEach(ID.check);
-          });
+          word -> words(word).forEach(ID.check));
 
   /** The confirmation of an operator that nodes which do not answer have stopped. */
   public static final Parameter STOPPED =
-      new Parameter(
+      text(
           "stopped",
           "the ids or addresses of the lost nodes, with commas; make sure that they have stopped",
-          Kind.TEXT,
-          false,
           word ->
               words(word).forEach(each -> (each.contains("=") ? MEMBER : ID).check.accept(each)));
 
@@ -147,23 +114,33 @@ public record Parameter(
     return Splitter.on(',').trimResults().omitEmptyStrings().splitToList(withCommas);
   }
 
+  private static Parameter text(String name, String help, Consumer<String> check) {
+    return new Parameter(name, help, Kind.TEXT, false, check);
+  }
+
+  private Parameter optional(String helpWithDefault) {
+    return new Parameter(name, helpWithDefault, kind, true, check);
+  }
+
+  private static void checkInstance(String word) {
+    Long number = Longs.tryParse(word);
+    require(number != null && number >= 1, "the number of an instance", word);
+  }
+
+  private static void require(boolean isValid, String expected, String word) {
+    if (!isValid) {
+      throw new IllegalArgumentException("Expected " + expected + "; got " + word);
+    }
+  }
+
   private static Parameter node(String name, String help) {
-    return new Parameter(
-        name,
-        help,
-        Kind.TEXT,
-        false,
-        word -> {
-          if (word.contains(":")) {
-            var _ = Address.parse(word);
-          } else {
-            number(name, "the id of a node, or its host:port", 1).check.accept(word);
-          }
-        });
+    Consumer<String> id = number(name, "the id of a node, or its host:port", 1).check;
+    Consumer<String> address = Address::parse;
+    return text(name, help, word -> (word.contains(":") ? address : id).accept(word));
   }
 
   private static Parameter name(String name, String help) {
-    return new Parameter(name, help, Kind.TEXT, false, word -> Catalog.checkName(help, word));
+    return text(name, help, word -> Catalog.checkName(help, word));
   }
 
   private static Parameter number(String name, String help, int least) {
@@ -171,17 +148,12 @@ public record Parameter(
   }
 
   private static Parameter number(String name, String help, int least, int most) {
-    return new Parameter(
-        name,
-        help,
-        Kind.NUMBER,
-        false,
+    Consumer<String> check =
         word -> {
           Integer number = Ints.tryParse(word);
-          if (number == null || number < least || number > most) {
-            throw new IllegalArgumentException("Expected " + help + "; got " + word);
-          }
-        });
+          require(number != null && number >= least && number <= most, help, word);
+        };
+    return new Parameter(name, help, Kind.NUMBER, false, check);
   }
 
   /** Returns the name for a command line, in brackets if the parameter is optional. */

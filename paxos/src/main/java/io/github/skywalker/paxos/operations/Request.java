@@ -10,6 +10,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.runtime.Completions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,13 +94,13 @@ public record Request(Operation operation, List<String> arguments, int node) {
 
   /** Returns the request whose result an operator should see before the {@link #warning}. */
   public Optional<Request> preview() {
-    return Optional.ofNullable(operation.preview())
+    return Optional.ofNullable(operation.preview)
         .map(first -> new Request(first, arguments.subList(0, first.parameters().size()), node));
   }
 
   /** Returns the rows for a person, then the notes and the nodes that have not answered. */
   public String show(Report report) {
-    return operation.view().apply(this, report.results())
+    return operation.view.apply(this, report.results())
         + Stream.concat(report.notes().stream(), report.missing().stream())
             .map(line -> line + "\n")
             .collect(Collectors.joining());
@@ -106,7 +108,7 @@ public record Request(Operation operation, List<String> arguments, int node) {
 
   /** Returns further lines on a failure, for standard error; empty if {@link #show} says it all. */
   public String complaint(Report report) {
-    return operation.isSuccess(report) ? "" : operation.complaint().apply(this, report.results());
+    return operation.isSuccess(report) ? "" : operation.complaint.apply(this, report.results());
   }
 
   /** Runs the effect on a node of this process. The future fails if the node refuses as a whole. */
@@ -129,21 +131,19 @@ public record Request(Operation operation, List<String> arguments, int node) {
         operation.needsFullNode() && Witnesses.isOne(host)
             ? CompletableFuture.failedFuture(Witnesses.refusal(host, operation))
             : completedFuture(this)
-                .thenCompose(
-                    request -> operation.effect().apply(host, Names.resolve(request, host)));
-    if (operation.isReadOnly()) {
-      return rows;
-    }
-    return rows.whenComplete((done, failure) -> {
-      String line = String.join(" ", operation.name(), Names.words(this, host)).strip();
-      log.info(
-          "Node {}: an operator has requested \"{}\": {}",
-          Names.of(host),
-          line,
-          failure != null
-              ? reason(failure)
-              : done.stream().allMatch(Operation::isOk) ? "done" : "refused");
-    });
+                .thenCompose(request -> operation.effect.apply(host, Names.resolve(request, host)));
+    return operation.isReadOnly()
+        ? rows
+        : rows.whenComplete((done, failure) -> logChange(host, done, failure));
+  }
+
+  private void logChange(Node host, List<Row> rows, @Nullable Throwable failure) {
+    String line = String.join(" ", operation.name(), Names.words(this, host)).strip();
+    String outcome =
+        failure != null
+            ? reason(failure)
+            : rows.stream().allMatch(Operation::isOk) ? "done" : "refused";
+    log.info("Node {}: an operator has requested \"{}\": {}", Names.of(host), line, outcome);
   }
 
   /** Runs the operation on the nodes that it concerns, and reaches them through one node. */
@@ -179,19 +179,18 @@ public record Request(Operation operation, List<String> arguments, int node) {
     managed
         .filter(group -> group.id() != Catalog.GROUP)
         .ifPresent(group -> targets.removeIf(each -> !group.hasMember(each.nodeId())));
-    List<CompletableFuture<Report>> answers = new ArrayList<>();
-    for (Member each : targets) {
-      answers.add(
-          runAt(door, each.nodeId())
-              .thenApply(Report::of)
-              .exceptionally(failure ->
-                  new Report(List.of(), List.of(each + " gives no result: " + reason(failure)))));
-    }
-    return Effects.all(answers)
+    return Completions.results(targets.stream().map(each -> reportOf(door, each)))
         .thenApply(all ->
             new Report(
                 all.stream().flatMap(one -> one.rows().stream()).toList(),
                 all.stream().flatMap(one -> one.missing().stream()).toList()));
+  }
+
+  private CompletableFuture<Report> reportOf(Node door, Member target) {
+    return runAt(door, target.nodeId())
+        .thenApply(Report::of)
+        .exceptionally(failure ->
+            new Report(List.of(), List.of(target + " gives no result: " + reason(failure))));
   }
 
   private CompletableFuture<Integer> chooseNode(Node door, Optional<Layout.Group> managed) {

@@ -1,12 +1,13 @@
 package io.github.skywalker.paxos.operations;
 
+import com.google.common.collect.Maps;
 import com.google.common.primitives.Ints;
-import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.runtime.Completions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,8 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs operations whose GROUP is the name of shards, as their {@link ShardUse} says. Thread: any.
@@ -41,13 +43,12 @@ final class ShardRequests {
     return named(node, word).stream()
         .findFirst()
         .flatMap(first -> node.control().catalog().nameOf(first))
-        .map(example ->
+        .map(one ->
             new NodeException(
                 Status.CONFLICT,
                 String.format(
-                    "\"%s\" is the name of shards, and %s needs a single one, such as \"%s\":"
-                        + " %s",
-                    word, call, example, because)));
+                    "\"%s\" is the name of shards, and %s needs a single one, such as \"%s\": %s",
+                    word, call, one, because)));
   }
 
   /**
@@ -60,34 +61,33 @@ final class ShardRequests {
       Request request,
       Node node,
       BiFunction<Request, Layout.Group, CompletableFuture<Report>> run) {
-    if (!request.operation().shardUse().runsForEach() || request.arguments().isEmpty()) {
+    if (!request.operation().shardUse.runsForEach() || request.arguments().isEmpty()) {
       return Optional.empty();
     }
     List<Integer> ids = named(node, request.arguments().get(0));
     if (ids.isEmpty()) {
       return Optional.empty();
     }
-    Catalog catalog = node.control().catalog();
     Map<Integer, Layout.Group> groups =
-        catalog.layout().groups().stream()
-            .collect(Collectors.toMap(Layout.Group::id, Function.identity()));
-    List<Layout.Group> shards = ids.stream().filter(groups::containsKey).map(groups::get).toList();
-    List<CompletableFuture<Answer>> answers = new ArrayList<>();
-    for (Layout.Group shard : shards) {
-      answers.add(
-          CompletableFuture.completedFuture(forShard(request, shard))
-              .thenCompose(one -> run.apply(one, shard))
-              .thenApply(report -> new Answer(shard.name(), report, Optional.empty()))
-              .exceptionally(failure ->
-                  new Answer(
-                      shard.name(),
-                      Report.of(List.of()),
-                      Optional.of(ControlResult.ofFailure(failure)))));
-    }
-    return Optional.of(Effects.all(answers).thenApply(all -> combine(request, all)));
+        Maps.uniqueIndex(node.control().catalog().layout().groups(), Layout.Group::id);
+    Stream<CompletableFuture<Answer>> answers =
+        ids.stream()
+            .filter(groups::containsKey)
+            .map(groups::get)
+            .map(shard ->
+                CompletableFuture.completedFuture(forShard(request, shard))
+                    .thenCompose(one -> run.apply(one, shard))
+                    .handle((report, failure) -> Answer.of(shard.name(), report, failure)));
+    return Optional.of(Completions.results(answers).thenApply(all -> combine(request, all)));
   }
 
   private record Answer(String shard, Report report, Optional<ControlResult> failure) {
+    static Answer of(String shard, Report report, @Nullable Throwable failure) {
+      return failure == null
+          ? new Answer(shard, report, Optional.empty())
+          : new Answer(shard, Report.of(List.of()), Optional.of(ControlResult.ofFailure(failure)));
+    }
+
     boolean isConflict() {
       return failure.filter(why -> why.status() == Status.CONFLICT).isPresent();
     }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 
 /** The parts of the table {@link Operations} that concern the versions of machines. */
@@ -17,11 +18,8 @@ final class VersionEffects {
   /** Returns a row for each machine in the groups of a node. */
   static List<Row> versions(Node node, Request request) {
     IntPredicate isWanted = selection(node, request);
-    return Effects.ofEachGroup(
-            node, group -> isWanted.test(group) ? rowsOf(node, group) : List.<Row>of())
-        .stream()
-        .flatMap(List::stream)
-        .toList();
+    IntFunction<List<Row>> read = group -> isWanted.test(group) ? rowsOf(node, group) : List.of();
+    return Effects.ofEachGroup(node, read).stream().flatMap(List::stream).toList();
   }
 
   /** Selects the named group, or all groups except the catalog. */
@@ -71,7 +69,6 @@ final class VersionEffects {
         groups.add(report.group());
       }
     }
-    return Effects.inGroups(groups, node.control()::raiseVersions)
-        .thenApply(rows -> rows.stream().map(row -> row.with("node", self)).toList());
+    return Effects.onThisNode(node, groups, node.control()::raiseVersions);
   }
 }

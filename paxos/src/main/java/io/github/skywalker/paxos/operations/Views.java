@@ -87,11 +87,8 @@ final class Views {
   static String masters(List<Row> rows) {
     TextTable table = new TextTable("group", "master", "address", "version");
     for (Row row : byName(rows, each -> cell(each, "group"))) {
-      table.add(
-          cell(row, "group"),
-          row.has("master") ? "node " + row.text("master") : "none yet",
-          withoutId(row.text("address")),
-          row.text("version"));
+      String master = row.has("master") ? "node " + row.text("master") : "none yet";
+      table.add(cell(row, "group"), master, withoutId(row.text("address")), row.text("version"));
     }
     return table.toString();
   }
@@ -104,11 +101,8 @@ final class Views {
   static String checkpoints(List<Row> rows) {
     TextTable table = new TextTable("group", "node", "checkpoint", "");
     for (Row row : rows) {
-      table.add(
-          cell(row, "group"),
-          cell(row, "node"),
-          row.has("checkpoint") ? row.text("checkpoint") : "none",
-          row.text("failed"));
+      String instance = row.has("checkpoint") ? row.text("checkpoint") : "none";
+      table.add(cell(row, "group"), cell(row, "node"), instance, row.text("failed"));
     }
     return table.toString();
   }
@@ -178,38 +172,28 @@ final class Views {
   static String progress(List<Row> rows) {
     Map<Long, Long> chosen = new HashMap<>();
     rows.forEach(row -> chosen.merge(row.number("group"), row.number("chosenUpTo"), Math::max));
-    TextTable table =
-        new TextTable(
-            "group",
-            "node",
-            "role",
-            "chosenUpTo",
-            "appliedUpTo",
-            "lag",
-            "checkpoint",
-            "log",
-            "pending",
-            "version",
-            "");
     Comparator<Row> order =
         Comparator.comparingLong((Row row) -> row.number("group"))
             .thenComparingLong(row -> row.number("node"));
+    List<Row> lines = new ArrayList<>();
     for (Row row : rows.stream().sorted(order).toList()) {
-      long applied = row.number("appliedUpTo");
-      table.add(
-          cell(row, "group"),
-          cell(row, "node"),
-          role(row),
-          row.number("chosenUpTo"),
-          applied,
-          chosen.getOrDefault(row.number("group"), 0L) - applied,
-          row.number("checkpoint"),
-          row.number("log"),
-          row.number("pending"),
-          row.text("libraryVersion"),
-          row.has("halted") ? "halted: " + row.text("halted") : fetching(row));
+      long lag = chosen.getOrDefault(row.number("group"), 0L) - row.number("appliedUpTo");
+      String detail = row.has("halted") ? "halted: " + row.text("halted") : fetching(row);
+      lines.add(copy(row).with("role", role(row)).with("lag", lag).with("detail", detail));
     }
-    return table.toString();
+    return table(
+        lines,
+        "group",
+        "node",
+        "role",
+        "chosenUpTo",
+        "appliedUpTo",
+        "lag",
+        "checkpoint",
+        "log",
+        "pending",
+        "libraryVersion:version",
+        "detail");
   }
 
   private static String role(Row row) {

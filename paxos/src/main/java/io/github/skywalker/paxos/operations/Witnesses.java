@@ -3,11 +3,11 @@ package io.github.skywalker.paxos.operations;
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.LocalReplica;
-import io.github.skywalker.api.Member;
-import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.runtime.Completions;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -52,18 +52,16 @@ final class Witnesses {
             ? managed.get().replicas().stream().map(Layout.Replica::nodeId)
             : Effects.ofEachGroup(witness, its -> LocalReplica.of(witness, its).membership())
                 .stream()
-                .map(Membership::members)
-                .flatMap(all -> all.stream().map(Member::nodeId));
+                .flatMap(all -> Members.idsOf(all).stream());
     IntPredicate isWitness = knownTo(witness);
     return firstThatAnswers(witness, members.distinct().filter(id -> !isWitness.test(id)).toList());
   }
 
   private static CompletableFuture<Integer> firstThatAnswers(Node witness, List<Integer> nodes) {
     if (nodes.isEmpty()) {
-      return CompletableFuture.failedFuture(
-          new NodeException(
-              Status.UNAVAILABLE,
-              "node " + Names.of(witness) + " is a witness, and no full member answers it"));
+      return Completions.failed(
+          Status.UNAVAILABLE,
+          "node " + Names.of(witness) + " is a witness, and no full member answers it");
     }
     return witness
         .control()

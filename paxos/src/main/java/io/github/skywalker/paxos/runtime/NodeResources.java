@@ -101,8 +101,18 @@ public record NodeResources(
     return options.self().nodeId();
   }
 
+  /** Returns this node for a sentence. */
+  public String selfLabel() {
+    return labels.ofNode(nodeId());
+  }
+
   public Clock clock() {
     return world.clock();
+  }
+
+  /** Returns the free space of the data directory beyond its reserve, which may be negative. */
+  public long freeBytes() throws IOException {
+    return world.disk().usableBytes(options.dataDirectory()) - options.diskReserveBytes();
   }
 
   /** Makes the context of a group. */

@@ -184,7 +184,8 @@ final class BadBackupTest {
   @Test
   void aFullDiskIsNoticedBeforeAnythingIsCopied() throws IOException {
     SavedGroup huge = new SavedGroup(0, null, FOUNDING, 0, instance -> null, 1L << 60);
-    SavedCluster saved = new SavedCluster("id", "former", List.of(huge), 0, new TreeSet<>());
+    SavedCluster saved =
+        new SavedCluster("id", "former", List.of(huge), 0, new TreeSet<>(), List.of());
     Path target = directory.resolve("target");
     assertMessage(
         "of free space",

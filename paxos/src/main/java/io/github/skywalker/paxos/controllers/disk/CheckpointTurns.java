@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.controllers.disk;
 
+import io.github.skywalker.paxos.group.checkpoint.CheckpointScheduler;
+import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.util.Clock;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -41,7 +43,19 @@ final class CheckpointTurns {
    * @param roomBytes the space that the checkpoint needs
    * @param start may start a checkpoint, without blocking. It runs its argument after the end.
    */
-  record Request(int group, long roomBytes, Consumer<Runnable> start) {}
+  record Request(int group, long roomBytes, Consumer<Runnable> start) {
+    /** Returns the request for a turn in which the loop of the group makes a call. */
+    static Request of(
+        int group, long roomBytes, Loops loops, CheckpointScheduler checkpoints, Runnable call) {
+      Consumer<Runnable> run =
+          end -> {
+            call.run();
+            checkpoints.afterRunning(end);
+          };
+      return new Request(
+          group, roomBytes, end -> loops.ofGroup(group).execute(() -> run.accept(end)));
+    }
+  }
 
   private record Turn(long roomBytes, long since) {}
 

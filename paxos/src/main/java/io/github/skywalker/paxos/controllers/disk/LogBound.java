@@ -6,12 +6,9 @@ import io.github.skywalker.paxos.group.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.group.checkpoint.LogCleaner;
 import io.github.skywalker.paxos.group.services.StepObserver;
-import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.LogStore.OldValues;
-import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -35,11 +32,8 @@ final class LogBound {
 
   private static final Logger log = LoggerFactory.getLogger(LogBound.class);
 
-  private final NodeOptions options;
-  private final Labels labels;
+  private final NodeResources resources;
   private final LogStore store;
-  private final Loops loops;
-  private final Clock clock;
   private final Map<Integer, Group> groups;
   private final CheckpointTurns turns;
   private final StepObserver probe;
@@ -62,24 +56,21 @@ final class LogBound {
       Map<Integer, Group> groups,
       CheckpointTurns turns,
       StepObserver probe) {
-    this.options = resources.options();
-    this.labels = resources.labels();
+    this.resources = resources;
     this.store = resources.storage().log();
-    this.loops = resources.loops();
-    this.clock = resources.clock();
     this.groups = groups;
     this.turns = turns;
     this.probe = probe;
-    this.leastBytes = resources.world().leastLogBound(options);
+    this.leastBytes = resources.world().leastLogBound(resources.options());
     this.bytesAtStart = store.usedBytes();
-    this.startedAt = clock.nanos();
+    this.startedAt = resources.clock().nanos();
   }
 
   /** Called periodically, with the size of the files that the checkpoints of all groups copy. */
   void check(long checkpointBytes) {
-    long now = clock.nanos();
+    long now = resources.clock().nanos();
     hasBegun |= now - startedAt >= PAUSE_NANOS || store.usedBytes() > bytesAtStart;
-    if (options.maxLogBytes() != Long.MAX_VALUE || !hasBegun) {
+    if (resources.options().maxLogBytes() != Long.MAX_VALUE || !hasBegun) {
       return;
     }
     long bound = Math.max(leastBytes, (long) (CHECKPOINT_FACTOR * checkpointBytes));
@@ -127,7 +118,7 @@ final class LogBound {
               + " groups with old values. The log of this node has {} MiB, and each start reads"
               + " and executes it. Implement StateMachine.checkpoint and stateDigest, and pass a"
               + " factory.",
-          labels.ofGroup(unable.get(0)),
+          resources.labels().ofGroup(unable.get(0)),
           unable.size(),
           store.usedBytes() >> 20);
     }
@@ -140,16 +131,12 @@ final class LogBound {
   }
 
   private CheckpointTurns.Request request(int id, CheckpointScheduler checkpoints, long upTo) {
-    return new CheckpointTurns.Request(
-        id,
-        checkpoints.space().roomBytes(),
-        end ->
-            loops
-                .ofGroup(id)
-                .execute(() -> {
-                  probe.exceedsLogBound(id);
-                  checkpoints.shortenLog(upTo);
-                  checkpoints.afterRunning(end);
-                }));
+    Runnable shorten =
+        () -> {
+          probe.exceedsLogBound(id);
+          checkpoints.shortenLog(upTo);
+        };
+    return CheckpointTurns.Request.of(
+        id, checkpoints.space().roomBytes(), resources.loops(), checkpoints, shorten);
   }
 }

@@ -3,11 +3,7 @@ package io.github.skywalker.paxos.controllers.disk;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.protocol.core.Event;
-import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
-import io.github.skywalker.storage.LogWriter;
-import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.Labels;
 import java.time.Duration;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
@@ -44,17 +40,13 @@ public final class LogWatch {
   private static final long MAX_CLEANING_NANOS = 1_000_000_000;
 
   private final Member self;
-  private final Labels labels;
-  private final LogWriter writer;
 
+  private final NodeResources resources;
   private final VolumeKeeper space;
   private final WitnessLog witnessLog;
   private final DirectoryWatch directory;
   private final Collection<Group> groups;
-  private final Loops loops;
-  private final Clock clock;
 
-  /** When the next check is due. */
   private long dueAt;
 
   /** When the last pause of the process has ended; at first, when the watch was started. */
@@ -76,52 +68,48 @@ public final class LogWatch {
   /** Whether the groups were told that the log takes no writes. */
   private boolean stalled;
 
-  /** Creates the watch of a node, with a view of its open groups. */
   public LogWatch(
       NodeResources resources,
       Collection<Group> groups,
       VolumeKeeper space,
       WitnessLog witnessLog) {
-    this.labels = resources.labels();
     this.witnessLog = witnessLog;
+    this.resources = resources;
     this.space = space;
     this.directory = new DirectoryWatch(resources);
     this.self = resources.options().self();
-    this.writer = resources.writer();
 
     this.groups = groups;
-    this.loops = resources.loops();
-    this.clock = resources.clock();
   }
 
   /** Starts to check the log periodically, until the node is closed. Thread: any; called once. */
   public void start() {
-    awakeSince = clock.nanos();
+    awakeSince = resources.clock().nanos();
     checkLater();
   }
 
   private void checkLater() {
-    dueAt = clock.nanos() + PERIOD_NANOS;
-    loops.ofHeartbeats().at(dueAt, this::look);
+    dueAt = resources.clock().nanos() + PERIOD_NANOS;
+    resources.loops().ofHeartbeats().at(dueAt, this::look);
   }
 
   private void look() {
-    long now = clock.nanos();
+    long now = resources.clock().nanos();
     if (now - dueAt > MAX_LATE_NANOS) {
       awakeSince = now;
     }
     checkLater();
-    space.check(writer.lackOfSpace() != null);
+    space.check(resources.writer().lackOfSpace() != null);
     witnessLog.measure();
     directory.check(now);
-    long blocked = Math.min(writer.blockedNanos(), now - awakeSince);
+    long blocked = Math.min(resources.writer().blockedNanos(), now - awakeSince);
     logSlowWrite(blocked);
-    notePause(writer.lackOfSpace());
+    notePause(resources.writer().lackOfSpace());
     String reason =
         blocked > MAX_WRITE_NANOS
-            ? "the disk of node " + labels.ofNode(self.nodeId()) + " does not answer"
+            ? "the disk of node " + resources.selfLabel() + " does not answer"
             : paused
-                ? "the disk of node " + labels.ofNode(self.nodeId()) + " is full" + space.contents()
+                ? "the disk of node " + resources.selfLabel() + " is full" + space.contents()
                 : null;
     if ((reason != null) != stalled) {
       stalled = reason != null;
@@ -133,7 +121,7 @@ public final class LogWatch {
     if (blocked > LOG_DELAY_NANOS) {
       if (!slowLogged) {
         slowLogged = true;
-        slowSince = clock.nanos() - blocked;
+        slowSince = resources.clock().nanos() - blocked;
         log.error(
             "Node {}: the disk has not completed a write of the log for {} s. Check the disk. After"
                 + " {} s, the groups neither vote nor lead on this node until the write has ended.",
@@ -146,7 +134,7 @@ public final class LogWatch {
       log.warn(
           "Node {}: the disk answers again, after {} s.",
           self,
-          Duration.ofNanos(clock.nanos() - slowSince).toSeconds());
+          Duration.ofNanos(resources.clock().nanos() - slowSince).toSeconds());
     }
   }
 
@@ -159,8 +147,8 @@ public final class LogWatch {
       }
     } else if (!full) {
       full = true;
-      fullSince = clock.nanos();
-    } else if (!paused && clock.nanos() - fullSince > MAX_CLEANING_NANOS) {
+      fullSince = resources.clock().nanos();
+    } else if (!paused && resources.clock().nanos() - fullSince > MAX_CLEANING_NANOS) {
       paused = true;
       log.error(
           "Node {}: all groups pause, because the disk is nearly full. {}. Free some space on this"
@@ -174,7 +162,7 @@ public final class LogWatch {
   private void tell(@Nullable String reason) {
     for (Group group : groups) {
       group.groupLoop().post(new Event.LogStalled(reason));
-      loops.ofGroup(group.id()).execute(group::announce);
+      resources.loops().ofGroup(group.id()).execute(group::announce);
     }
   }
 }

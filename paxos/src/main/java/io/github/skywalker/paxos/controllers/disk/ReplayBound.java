@@ -3,14 +3,11 @@ package io.github.skywalker.paxos.controllers.disk;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
-import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
-import io.github.skywalker.util.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Bounds the commands that a start executes again, for all groups of a node together. The groups
@@ -33,23 +30,19 @@ final class ReplayBound {
 
   private record Replay(int group, CheckpointScheduler checkpoints, long commands) {}
 
-  private final Loops loops;
-  private final Clock clock;
+  private final NodeResources resources;
   private final Map<Integer, Group> groups;
   private final CheckpointTurns turns;
-  private final LongAdder decided;
   private final long leastCommands;
   private long decidedAtVisit;
   private long askedAt;
 
   ReplayBound(NodeResources resources, Map<Integer, Group> groups, CheckpointTurns turns) {
-    this.loops = resources.loops();
-    this.clock = resources.clock();
+    this.resources = resources;
     this.groups = groups;
     this.turns = turns;
-    this.decided = resources.observer().commands;
     this.leastCommands = resources.world().leastReplayBound();
-    this.askedAt = clock.nanos();
+    this.askedAt = resources.clock().nanos();
   }
 
   /** Called periodically, with the size of the files that the checkpoints of all groups copy. */
@@ -58,8 +51,8 @@ final class ReplayBound {
         Math.max(
             leastCommands,
             Math.max(COMMANDS_PER_GROUP * groups.size(), checkpointBytes / BYTES_PER_COMMAND));
-    long all = decided.sum();
-    if (all - decidedAtVisit < bound / PARTS || clock.nanos() - askedAt < PAUSE_NANOS) {
+    long all = resources.observer().commands.sum();
+    if (all - decidedAtVisit < bound / PARTS || resources.clock().nanos() - askedAt < PAUSE_NANOS) {
       return;
     }
     decidedAtVisit = all;
@@ -68,7 +61,7 @@ final class ReplayBound {
     if (left <= bound - bound / PARTS) {
       return;
     }
-    askedAt = clock.nanos();
+    askedAt = resources.clock().nanos();
     replays.sort(Comparator.comparingLong(Replay::commands).reversed());
     List<CheckpointTurns.Request> requests = new ArrayList<>();
     for (int i = 0; left > bound / 2; i++) {
@@ -92,15 +85,8 @@ final class ReplayBound {
 
   private CheckpointTurns.Request request(Replay replay) {
     CheckpointScheduler checkpoints = replay.checkpoints;
-    return new CheckpointTurns.Request(
-        replay.group,
-        checkpoints.space().roomBytes(),
-        end ->
-            loops
-                .ofGroup(replay.group)
-                .execute(() -> {
-                  checkpoints.shortenReplay();
-                  checkpoints.afterRunning(end);
-                }));
+    long room = checkpoints.space().roomBytes();
+    return CheckpointTurns.Request.of(
+        replay.group, room, resources.loops(), checkpoints, checkpoints::shortenReplay);
   }
 }

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,7 +76,10 @@ public final class VolumeKeeper {
   private final ReplayBound replay;
   private final VolumePlan plan;
   private final MachineShare share;
+
+  /** Runs when the disk has become full. */
   private final Runnable onFull;
+
   private final UsageSums sums = new UsageSums();
   private final Tally<GroupUsage> tally;
 
@@ -94,12 +98,6 @@ public final class VolumeKeeper {
   private long reviewAt;
   private boolean isTrimmingLogged;
 
-  /**
-   * Creates the keeper of a node.
-   *
-   * @param groups a view of its open groups
-   * @param onFull runs when the disk has become full
-   */
   public VolumeKeeper(NodeServices services, Map<Integer, Group> groups, Runnable onFull) {
     this.onFull = onFull;
     NodeOptions options = services.resources().options();
@@ -410,10 +408,15 @@ public final class VolumeKeeper {
         continue;
       }
       CheckpointScheduler checkpoints = parts.checkpoints();
+      Consumer<Runnable> inTurn =
+          call ->
+              requests.add(
+                  CheckpointTurns.Request.of(
+                      order.group(), order.bytes(), loops, checkpoints, call));
       switch (order.action()) {
-        case CLEAN_LOG -> requests.add(turn(order, checkpoints, checkpoints::freeSpace));
-        case CHECKPOINT -> requests.add(turn(order, checkpoints, checkpoints::takeForSpace));
-        case MEASURE_STATE -> requests.add(turn(order, checkpoints, checkpoints::measureState));
+        case CLEAN_LOG -> inTurn.accept(checkpoints::freeSpace);
+        case CHECKPOINT -> inTurn.accept(checkpoints::takeForSpace);
+        case MEASURE_STATE -> inTurn.accept(checkpoints::measureState);
         case DROP_OLD -> checkpoints.space().dropOld();
         case DROP_SUSPECT -> checkpoints.space().dropSuspect();
         case TRIM_EVENTS ->
@@ -424,20 +427,5 @@ public final class VolumeKeeper {
       }
     }
     turns.request(purpose, requests);
-  }
-
-  /** Returns the request for a turn in which the group loop runs a call. */
-  private CheckpointTurns.Request turn(
-      Order order, CheckpointScheduler checkpoints, Runnable call) {
-    return new CheckpointTurns.Request(
-        order.group(),
-        order.bytes(),
-        end ->
-            loops
-                .ofGroup(order.group())
-                .execute(() -> {
-                  call.run();
-                  checkpoints.afterRunning(end);
-                }));
   }
 }

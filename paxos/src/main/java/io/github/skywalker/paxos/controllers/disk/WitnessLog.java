@@ -5,7 +5,6 @@ import com.google.common.collect.TreeMultimap;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.controllers.health.FactReader;
-import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.group.services.WitnessRetention;
 import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
@@ -16,8 +15,6 @@ import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
 import io.github.skywalker.storage.LogStore;
-import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.Labels;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -38,12 +35,8 @@ public final class WitnessLog implements WitnessRetention {
           + " NodeOptions.maxLogBytes. If that lasts, raise the limit, or use a faster disk";
 
   private final int self;
-  private final Labels labels;
-  private final NodeOptions options;
-  private final PeerGroups peers;
+  private final NodeResources resources;
   private final FactReader facts;
-  private final LogStore store;
-  private final Clock clock;
   private final Map<Integer, ReadOnlyGroup> groups;
   private final WorkList withLackingMembers;
   private final LackingMembers lacking;
@@ -51,36 +44,34 @@ public final class WitnessLog implements WitnessRetention {
 
   public WitnessLog(NodeResources resources, FactReader facts, Map<Integer, ReadOnlyGroup> groups)
       throws IOException {
-    this.labels = resources.labels();
+    this.resources = resources;
     this.groups = groups;
     this.lacking = new LackingMembers(resources);
     this.self = resources.nodeId();
-    this.options = resources.options();
-    this.peers = facts.peers();
     this.facts = facts;
-    this.store = resources.storage().log();
-    this.clock = resources.clock();
     this.withLackingMembers =
         resources
             .changes()
             .subscribe("lacking members")
             .withProgress()
-            .dependingOn(peers::contacts)
+            .dependingOn(facts.peers()::contacts)
             .list(id -> lackingMembers(id).findAny().isPresent());
   }
 
   /** Compares the size of the log with its limit. Called periodically. */
   void measure() {
+    NodeOptions options = resources.options();
+    LogStore store = resources.storage().log();
     isOverfull =
         options.witness()
             && store.usedBytes() > options.maxLogBytes()
             && !store.groupsToClean().isEmpty();
-    if (options.witness() && lacking.isDue(clock.nanos())) {
+    if (options.witness() && lacking.isDue(resources.clock().nanos())) {
       SortedSetMultimap<Integer, Integer> found = TreeMultimap.create();
       for (int id : withLackingMembers.nextRound()) {
         lackingMembers(id).forEach(node -> found.put(node, id));
       }
-      lacking.update(found, node -> peers.bootOf(node) != 0);
+      lacking.update(found, node -> facts.peers().bootOf(node) != 0);
     }
   }
 
@@ -106,7 +97,7 @@ public final class WitnessLog implements WitnessRetention {
     }
     // While there is room, one more value stays: a member compares its last one before it learns
     // (Rule V1).
-    return Math.max(onAll - 1, Math.min(onOne, store.lastInTheWay(group)));
+    return Math.max(onAll - 1, Math.min(onOne, resources.storage().log().lastInTheWay(group)));
   }
 
   /** A member that is being rebuilt may have its values only in a faulty state. Rule I3. */
@@ -128,12 +119,11 @@ public final class WitnessLog implements WitnessRetention {
     return lackingMembers(group)
         .findFirst()
         .map(node ->
-            "node "
-                + labels.ofNode(node)
-                + " lacks values that this witness does not keep, so it can catch up only from"
-                + " another full member. Keep that member running, and start or replace node "
-                + labels.ofNode(node)
-                + ". A larger NodeOptions.maxLogBytes bridges a longer outage")
+            String.format(
+                "node %s lacks values that this witness does not keep, so it can catch up only from"
+                    + " another full member. Keep that member running, and start or replace node"
+                    + " %1$s. A larger NodeOptions.maxLogBytes bridges a longer outage",
+                resources.labels().ofNode(node)))
         .orElse(null);
   }
 

@@ -2,9 +2,7 @@ package io.github.skywalker.paxos.controllers.health;
 
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.TlsFiles;
-import io.github.skywalker.network.BoundAddress;
-import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.Labels;
+import io.github.skywalker.paxos.runtime.NodeResources;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -23,27 +21,20 @@ public final class CertificateCheck {
 
   private static final long REPETITION_NANOS = TimeUnit.DAYS.toNanos(1);
 
-  private final int self;
-  private final Labels labels;
-  private final BoundAddress port;
-  private final Clock clock;
+  private final NodeResources resources;
   private List<String> logged = List.of();
   private long loggedAt;
 
-  /** Creates the check of a node. */
-  public CertificateCheck(int self, BoundAddress port, Clock clock, Labels labels) {
-    this.self = self;
-    this.labels = labels;
-    this.port = port;
-    this.clock = clock;
+  public CertificateCheck(NodeResources resources) {
+    this.resources = resources;
   }
 
   /** Logs the warnings if they have changed, or were logged a day ago. */
   public void check() {
     List<String> texts = texts();
-    long now = clock.nanos();
+    long now = resources.clock().nanos();
     if (!texts.equals(logged) || now - loggedAt >= REPETITION_NANOS) {
-      texts.forEach(text -> log.warn("Node {}: {}.", labels.ofNode(self), text));
+      texts.forEach(text -> log.warn("Node {}: {}.", resources.selfLabel(), text));
       loggedAt = now;
     }
     logged = texts;
@@ -56,13 +47,16 @@ public final class CertificateCheck {
 
   /** See {@link TlsFiles#expiry}. Thread: any. */
   Optional<Instant> expiry() {
-    return port.tlsFiles().map(TlsFiles::expiry);
+    return resources.address().tlsFiles().map(TlsFiles::expiry);
   }
 
   private List<String> texts() {
     Optional<String> expiry =
-        port.tlsFiles()
-            .flatMap(files -> files.expiryWarning(Instant.ofEpochMilli(clock.wallMillis())));
-    return Stream.concat(expiry.stream(), port.plainWarning().stream()).toList();
+        resources
+            .address()
+            .tlsFiles()
+            .flatMap(
+                files -> files.expiryWarning(Instant.ofEpochMilli(resources.clock().wallMillis())));
+    return Stream.concat(expiry.stream(), resources.address().plainWarning().stream()).toList();
   }
 }

@@ -18,6 +18,7 @@ import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Contact;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Presence;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Progress;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Tenure;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.util.Clock;
 import java.util.List;
 import java.util.Map;
@@ -114,8 +115,7 @@ public record FactReader(
   }
 
   GroupFacts of(ReadOnlyGroup group, IntFunction<Tenure> tenure) {
-    List<Integer> members = group.membership().members().stream().map(Member::nodeId).toList();
-    return of(group.id(), members, List.of(), tenure);
+    return of(group.id(), Members.idsOf(group.membership()), List.of(), tenure);
   }
 
   /** Returns the replicas of a group on its members, some targets, and this node. */

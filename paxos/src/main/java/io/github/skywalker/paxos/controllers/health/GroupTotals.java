@@ -122,7 +122,6 @@ public final class GroupTotals {
   private final Sums sums = new Sums();
   private final Tally<Share> tally;
 
-  /** Creates the totals of a node's open groups. */
   public GroupTotals(FactReader reader, Subscription changes) {
     this.reader = reader;
     this.tally = changes.tally(this::shareOf, sums);

@@ -254,10 +254,8 @@ public final class HealthCheck {
   private Assessment assess(boolean isComplete) {
     String unfounded = founding.obstacle();
     if (unfounded != null) { // All other problems follow from this one.
-      return new Assessment(
-          List.of(Case.refusal(groups.keySet().stream().sorted().toList(), unfounded, false)),
-          false,
-          false);
+      List<Integer> all = groups.keySet().stream().sorted().toList();
+      return new Assessment(List.of(Case.refusal(all, unfounded, false)), false, false);
     }
     // Read first: the groups that the start of a managed node opens or gives up are then complete.
     List<Case> cases = new ArrayList<>(ofNode().stream().toList());
@@ -305,7 +303,6 @@ public final class HealthCheck {
     return now.isReady;
   }
 
-  /** Returns the problems of all groups. */
   public Health health() {
     Assessment now = assess(true);
     SortedSet<Integer> broken = brokenGroups();

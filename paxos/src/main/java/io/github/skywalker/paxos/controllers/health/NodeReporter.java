@@ -10,12 +10,12 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.NodeReport.GroupState;
-import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.runtime.NodeLabels;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.Version;
@@ -33,7 +33,6 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,31 +49,22 @@ public final class NodeReporter {
 
   private final NodeResources resources;
   private final FactReader reader;
-  private final Map<Integer, ReadOnlyGroup> groups;
-  private final HealthCheck healthCheck;
   private final Labels labels;
-  private final Supplier<NodeStatistics> statistics;
+  private final StatisticsReader statistics;
+  private final HealthCheck healthCheck;
   private final BooleanSupplier isClosing;
   private final long started;
 
-  /** Creates the reporter of a node that has just started. */
-  public NodeReporter(
-      NodeResources resources,
-      FactReader reader,
-      HealthCheck healthCheck,
-      Supplier<NodeStatistics> statistics,
-      BooleanSupplier isClosing) {
-    this.resources = resources;
+  public NodeReporter(FactReader reader, StatisticsReader statistics, BooleanSupplier isClosing) {
+    this.resources = statistics.services().resources();
     this.reader = reader;
-    this.groups = reader.groups();
-    this.healthCheck = healthCheck;
+    this.healthCheck = statistics.healthCheck();
     this.labels = resources.labels();
     this.statistics = statistics;
     this.isClosing = isClosing;
     this.started = resources.clock().nanos();
   }
 
-  /** Returns the state of the node, with some of its groups. */
   public NodeReport report(GroupSelection selection) {
     List<NodeReport.Problem> problems = new ArrayList<>();
     Map<Integer, String> reasons = new HashMap<>();
@@ -101,17 +91,15 @@ public final class NodeReporter {
         healthCheck.stoppedGroups(),
         disk.total(),
         disk.free(),
-        statistics.get(),
+        statistics.read(),
         problems,
-        onlyCounts ? groups.size() : found.size(),
-        selection.count() == 0
-            ? List.of()
-            : found.stream()
-                .sorted(order(found, reasons))
-                .skip(selection.first())
-                .limit(selection.count())
-                .map(group -> state(group, reasons.getOrDefault(group.id(), "")))
-                .toList(),
+        onlyCounts ? reader.groups().size() : found.size(),
+        found.stream()
+            .sorted(order(found, reasons))
+            .skip(selection.first())
+            .limit(selection.count())
+            .map(group -> state(group, reasons.getOrDefault(group.id(), "")))
+            .toList(),
         healthCheck.warnings(healthCheck.brokenGroups()).stream()
             .limit(NodeReport.MAX_PROBLEMS)
             .map(warning -> shorten(warning.toString()))
@@ -148,7 +136,7 @@ public final class NodeReporter {
     String wanted = search.strip().toLowerCase(Locale.ROOT);
     boolean isNumber = wanted.chars().allMatch(Character::isDigit);
     Predicate<String> hasText = text -> text.toLowerCase(Locale.ROOT).contains(wanted);
-    return groups.values().stream()
+    return reader.groups().values().stream()
         .filter(group ->
             isNumber
                 ? Integer.toString(group.id()).startsWith(wanted)
@@ -171,7 +159,7 @@ public final class NodeReporter {
     return new GroupState(
         group.id(),
         reader.isUp(master) && reader.reachesMajority(view.membership()) ? master : 0,
-        view.membership().members().stream().map(Member::nodeId).toList(),
+        Members.idsOf(view.membership()),
         view.chosenUpTo(),
         Math.max(0, reader.newestKnown(group) - group.appliedUpTo()),
         group.pendingProposals(),

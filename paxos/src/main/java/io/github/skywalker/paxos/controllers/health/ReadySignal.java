@@ -2,6 +2,8 @@ package io.github.skywalker.paxos.controllers.health;
 
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.runtime.Completions;
+import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.util.CallbackFuture;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Completes futures when the node is ready. Checks the groups repeatedly, but only while a future
  * is pending.
  *
- * <p>Thread: the loop that is passed to the constructor, unless a method says otherwise.
+ * <p>Thread: monitor loop, unless a method says otherwise.
  */
 public final class ReadySignal {
 
@@ -29,11 +31,11 @@ public final class ReadySignal {
   private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
   private boolean ended;
 
-  public ReadySignal(HealthCheck check, RunLoop loop, Clock clock, Executor callbacks) {
+  public ReadySignal(HealthCheck check, NodeResources resources) {
     this.check = check;
-    this.loop = loop;
-    this.clock = clock;
-    this.callbacks = callbacks;
+    this.loop = resources.loops().ofMonitors();
+    this.clock = resources.clock();
+    this.callbacks = resources.loops().callbacks();
   }
 
   /** Returns a future that completes when the node is ready. Thread: any. */
@@ -77,13 +79,7 @@ public final class ReadySignal {
 
   private void complete(@Nullable NodeException failure) {
     for (CompletableFuture<Void> future : waiting) {
-      callbacks.execute(() -> {
-        if (failure == null) {
-          future.complete(null);
-        } else {
-          future.completeExceptionally(failure);
-        }
-      });
+      callbacks.execute(() -> Completions.complete(future, null, failure));
     }
     waiting.clear();
   }

@@ -89,7 +89,6 @@ public final class ReplicaCheck {
     unopened.add(group);
   }
 
-  /** Notes that a group was opened. */
   public void opened(int group) {
     unopened.remove(group);
   }

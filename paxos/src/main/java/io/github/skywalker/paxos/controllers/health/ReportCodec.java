@@ -3,11 +3,11 @@ package io.github.skywalker.paxos.controllers.health;
 import com.google.common.base.Enums;
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.Health;
-import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.NodeReport.GroupState;
 import io.github.skywalker.api.NodeReport.Problem;
 import io.github.skywalker.api.NodeReport.ProblemKind;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec;
 import io.github.skywalker.proto.GroupProblem;
 import io.github.skywalker.proto.GroupStatus;
@@ -78,7 +78,7 @@ public final class ReportCodec {
 
   public static NodeReport read(NodeStatus in) {
     return new NodeReport(
-        read(in.getNode()),
+        Members.read(in.getNode()),
         in.getVersion(),
         Duration.ofMillis(in.getUptimeMillis()),
         in.getClosing(),
@@ -104,10 +104,6 @@ public final class ReportCodec {
 
   public static Health.Problem read(GroupProblem in) {
     return Health.Problem.of(new TreeSet<>(in.getGroupsList()), in.getReason());
-  }
-
-  public static Member read(io.github.skywalker.proto.Member in) {
-    return new Member(in.getNode(), in.getHost(), in.getPort());
   }
 
   private static ProblemKind kind(String name) {

@@ -16,7 +16,6 @@ import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.protocol.life.Readiness.Fault;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Presence;
-import io.github.skywalker.paxos.runtime.NodeStorage;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -28,8 +27,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the faults that a local replica notices by itself, and describes them. Thread: any. */
-public record Symptoms(
-    FactReader reader, ReplicaCheck replicas, NodeStorage storage, Network network) {
+public record Symptoms(FactReader reader, ReplicaCheck replicas, Network network) {
 
   /**
    * The same fault can outvote each node in some group, so only the vote of such a replica counts.

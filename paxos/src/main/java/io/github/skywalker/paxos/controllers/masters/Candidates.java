@@ -1,7 +1,5 @@
 package io.github.skywalker.paxos.controllers.masters;
 
-import io.github.skywalker.api.Member;
-import io.github.skywalker.api.Membership;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,22 +15,15 @@ final class Candidates {
 
   private record Choice(List<Integer> members, Set<Integer> preferred) {}
 
+  /** The priorities of the available nodes, by node id. */
   private final Map<Integer, Integer> priorities;
+
   private final Distances distances;
   private final Map<Choice, List<Integer>> known = new HashMap<>();
 
-  /**
-   * Creates the choice.
-   *
-   * @param priorities the priorities of the available nodes, by node id
-   */
   Candidates(Map<Integer, Integer> priorities, Distances distances) {
     this.priorities = priorities;
     this.distances = distances;
-  }
-
-  static List<Integer> idsOf(Membership membership) {
-    return membership.members().stream().map(Member::nodeId).toList();
   }
 
   /** Whether a node may hand groups over or take them. */

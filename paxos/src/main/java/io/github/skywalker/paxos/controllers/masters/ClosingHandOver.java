@@ -55,10 +55,15 @@ final class ClosingHandOver {
 
   private final RunLoop loop;
   private final Clock clock;
+
+  /** Returns the other nodes that can lead, and have not told that they close. */
   private final Supplier<Set<Integer>> stayingNodes;
+
   private final HandOvers handOvers;
   private final long endNanos;
   private final Collection<ReadOnlyGroup> groups;
+
+  /** The preferred successors of some or all groups, by node id. */
   private final Map<ReadOnlyGroup, Integer> successors;
 
   /** The groups that no other node can lead. */
@@ -71,13 +76,6 @@ final class ClosingHandOver {
   /** When another node took over a group the last time. */
   private long progressNanos;
 
-  /**
-   * Creates the hand-over.
-   *
-   * @param groups the groups of the node
-   * @param successors the preferred successors of some or all groups, by node id
-   * @param stayingNodes returns the other nodes that can lead, and have not told that they close
-   */
   ClosingHandOver(
       RunLoop loop,
       Clock clock,

@@ -7,6 +7,7 @@ import io.github.skywalker.paxos.group.services.PeerFacts;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.util.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,7 +32,7 @@ public final class FirstMasters implements FounderTurns {
    */
   private record Nodes(Set<Integer> heard, Candidates candidates, Set<Integer> catchingUp) {
     synchronized List<Integer> candidatesAmong(Membership founders) {
-      return candidates.of(Candidates.idsOf(founders), Set.of());
+      return candidates.of(Members.idsOf(founders), Set.of());
     }
   }
 

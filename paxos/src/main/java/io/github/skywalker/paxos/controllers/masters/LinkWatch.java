@@ -4,8 +4,7 @@ import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.protocol.heartbeats.LinkReport;
 import io.github.skywalker.paxos.protocol.heartbeats.Majority;
-import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.Labels;
+import io.github.skywalker.paxos.runtime.NodeResources;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -38,11 +37,10 @@ public final class LinkWatch {
    */
   private static final int MAX_DOUBLINGS = 5;
 
+  private final NodeResources resources;
   private final int self;
-  private final Labels labels;
   private final Heartbeats heartbeats;
   private final Network network;
-  private final Clock clock;
   private final long startedAt;
   private boolean hasWarned;
   private final long leaseNanos;
@@ -63,14 +61,12 @@ public final class LinkWatch {
   private volatile Links links = Links.WHOLE;
   private volatile Distances distances = Distances.NONE;
 
-  /** Creates the watch of a node. */
-  public LinkWatch(int self, Heartbeats heartbeats, Network network, Clock clock, Labels labels) {
+  public LinkWatch(NodeResources resources, Heartbeats heartbeats, Network network) {
+    this.resources = resources;
     this.network = network;
-    this.labels = labels;
-    this.self = self;
+    this.self = resources.nodeId();
     this.heartbeats = heartbeats;
-    this.clock = clock;
-    this.startedAt = clock.nanos();
+    this.startedAt = resources.clock().nanos();
     this.leaseNanos = heartbeats.leaseNanos();
     this.roundTrips = new SteadyRoundTrips(leaseNanos, heartbeats.roundTrips()::shortestTo);
   }
@@ -91,7 +87,7 @@ public final class LinkWatch {
    * @param isCatchingUp whether this node has not caught up since its start or its last absence
    */
   public void check(boolean isCatchingUp) {
-    long now = clock.nanos();
+    long now = resources.clock().nanos();
     Map<Integer, LinkReport> reports = heartbeats.reports(now);
     Set<Integer> reached = heartbeats.reached(now);
     Set<Integer> running = new TreeSet<>(reports.keySet());
@@ -163,7 +159,7 @@ public final class LinkWatch {
       if (isStarting) {
         log.info(
             "Node {} is slow after its start, and leads no groups until it is fast.",
-            labels.ofNode(self));
+            resources.selfLabel());
       }
     }
     if (!hasWarned && !isStarting) {
@@ -173,8 +169,8 @@ public final class LinkWatch {
               + " usual for its answers. It hands over the groups that it leads, and gets none"
               + " until it has been fast for {} s. Check its processors, the pauses of its JVM, and"
               + " its network.",
-          labels.ofNode(self),
-          labels.ofNodes(delays.keySet()),
+          resources.selfLabel(),
+          resources.labels().ofNodes(delays.keySet()),
           Collections.min(delays.values()),
           TimeUnit.NANOSECONDS.toSeconds(holdNanos));
     }

@@ -11,6 +11,7 @@ import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.protocol.heartbeats.MasterReport;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.changes.Tally;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
@@ -327,7 +328,7 @@ public final class MasterBalancer {
     MasterPreferences.OfGroup wanted = tallied.of(id);
     List<Integer> candidates =
         tallied.isCurrent() && sharing.isAvailable(self) && !links.divides(group.view())
-            ? sharing.of(Candidates.idsOf(group.membership()), wanted.preferred())
+            ? sharing.of(Members.idsOf(group.membership()), wanted.preferred())
             : List.of(self);
     List<Integer> rivals =
         isKept(group) && candidates.contains(self)
@@ -456,10 +457,9 @@ public final class MasterBalancer {
     Candidates candidates = new Candidates(priorities, distances);
     MasterPreferences wanted = preferences;
     return group ->
-        candidates.of(Candidates.idsOf(group.membership()), wanted.of(group.id()).preferred());
+        candidates.of(Members.idsOf(group.membership()), wanted.of(group.id()).preferred());
   }
 
-  /** Returns the priorities of the nodes that get shares. */
   private Map<Integer, Integer> sharingPriorities() {
     Map<Integer, Integer> priorities = new TreeMap<>(others);
     priorities.put(self, priority);

@@ -34,11 +34,6 @@ final class MasterShares {
   private final int[] led;
   private final int[][] takers;
 
-  /**
-   * Creates the computation.
-   *
-   * @param reports the reports of the available nodes, by node id
-   */
   MasterShares(SortedMap<Integer, MasterReport> reports) {
     this.nodes = reports.keySet().stream().mapToInt(Integer::intValue).toArray();
     this.led = reports.values().stream().mapToInt(MasterReport::led).toArray();

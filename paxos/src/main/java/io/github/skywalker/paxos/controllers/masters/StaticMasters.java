@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.controllers.masters;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.runtime.changes.Tally;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,7 +37,7 @@ final class StaticMasters implements Tally.Sums<StaticMasters.Entry> {
           .map(master ->
               new Entry(
                   group,
-                  Candidates.idsOf(view.membership()),
+                  Members.idsOf(view.membership()),
                   master.member().nodeId(),
                   view.leads(),
                   isKept))

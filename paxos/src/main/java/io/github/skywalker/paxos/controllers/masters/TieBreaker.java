@@ -8,8 +8,6 @@ import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.runtime.NodeResources;
-import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -42,9 +40,7 @@ public final class TieBreaker {
   /** The first request to a master in one ballot. */
   private record Request(Ballot ballot, long nanos) {}
 
-  private final int self;
-  private final Labels labels;
-  private final Clock clock;
+  private final NodeResources resources;
   private final Heartbeats heartbeats;
   private final LinkWatch linkWatch;
   private final Collection<ReadOnlyGroup> groups;
@@ -67,9 +63,7 @@ public final class TieBreaker {
       LinkWatch linkWatch,
       Collection<ReadOnlyGroup> groups,
       Function<ReadOnlyGroup, List<Integer>> working) {
-    this.self = resources.nodeId();
-    this.labels = resources.labels();
-    this.clock = resources.clock();
+    this.resources = resources;
     this.heartbeats = heartbeats;
     this.linkWatch = linkWatch;
     this.groups = resources.options().witness() ? groups : List.of();
@@ -91,7 +85,7 @@ public final class TieBreaker {
       return;
     }
     boolean isFirst = requests.isEmpty();
-    long now = clock.nanos();
+    long now = resources.clock().nanos();
     Map<Integer, Integer> priorities = heartbeats.successors(now);
     int side = masterOf(anchor);
     consider(
@@ -116,8 +110,8 @@ public final class TieBreaker {
       log.warn(
           "This witness asks the nodes {} to give up their groups, because their links to other"
               + " full members are cut. The side of node {} serves until the cut ends.",
-          labels.ofNodes(byMaster.keySet()),
-          labels.ofNode(side));
+          resources.labels().ofNodes(byMaster.keySet()),
+          resources.labels().ofNode(side));
     }
   }
 
@@ -157,7 +151,7 @@ public final class TieBreaker {
       ReadOnlyGroup group, Comparator<Integer> preference, Set<Integer> available, long now) {
     GroupView view = group.view();
     int master = masterOf(group);
-    if (!view.membership().contains(self) || view.master().isEmpty()) {
+    if (!view.membership().contains(resources.nodeId()) || view.master().isEmpty()) {
       return;
     }
     int best =

@@ -5,10 +5,8 @@ import io.github.skywalker.machine.Timestamp;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
 import io.github.skywalker.paxos.runtime.NodeLabels;
-import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
+import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
-import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.Labels;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,8 +35,7 @@ public final class TimeCheck {
 
   private static final String RESET = "run \"skywalker reset-time\", or call control().resetTime";
 
-  private final int self;
-  private final Labels labels;
+  private final NodeResources resources;
   private final Map<Integer, ReadOnlyGroup> groups;
   private final WorkList groupsAhead;
 
@@ -47,35 +44,25 @@ public final class TimeCheck {
 
   private final SteadyClock steady;
   private final WallClocks clocks;
-  private final Clock clock;
 
   private boolean hasJumped;
   private long nextCheck;
   private Set<Integer> logged = Set.of();
   private long loggedAt;
 
-  /**
-   * Creates the check of a node.
-   *
-   * @param groups a view of the groups that are open on the node
-   */
   public TimeCheck(
-      int self,
+      NodeResources resources,
       Map<Integer, ReadOnlyGroup> groups,
-      ChangedGroups changes,
       SteadyClock steady,
-      WallClocks clocks,
-      Clock clock,
-      Labels labels) {
-    this.self = self;
-    this.labels = labels;
+      WallClocks clocks) {
+    this.resources = resources;
     this.groups = groups;
     this.steady = steady;
     this.clocks = clocks;
-    this.clock = clock;
-    this.nextCheck = clock.nanos();
+    this.nextCheck = resources.clock().nanos();
     this.groupsAhead =
-        changes
+        resources
+            .changes()
             .subscribe("time")
             .withProgress()
             .list(id -> leadOf(id) > WallClocks.MAX_STEP_MILLIS);
@@ -86,27 +73,25 @@ public final class TimeCheck {
     steady.advance(clocks);
     Optional<Health.Problem> jump = jump();
     if (jump.isPresent() && !hasJumped) {
-      log.error("Node {}: {}.", labels.ofNode(self), jump.get());
+      log.error("Node {}: {}.", resources.selfLabel(), jump.get());
     } else if (jump.isEmpty() && hasJumped) {
-      log.warn("Node {}: the time of groups follows the clock again.", labels.ofNode(self));
+      log.warn("Node {}: the time of groups follows the clock again.", resources.selfLabel());
     }
     hasJumped = jump.isPresent();
   }
 
   /** Logs the groups that are ahead, unless it has checked them lately. Thread: monitor loop. */
   public void checkGroups() {
-    long now = clock.nanos();
-    if (now - nextCheck >= 0) {
-      nextCheck = now + PERIOD_NANOS;
-      logGroupsAhead(now);
+    long now = resources.clock().nanos();
+    if (now - nextCheck < 0) {
+      return;
     }
-  }
-
-  private void logGroupsAhead(long now) {
+    nextCheck = now + PERIOD_NANOS;
     Optional<Health.Problem> ahead = ahead();
     Set<Integer> ids = ahead.<Set<Integer>>map(Health.Problem::groups).orElse(Set.of());
     if (ahead.isPresent() && (!logged.containsAll(ids) || now - loggedAt >= REPETITION_NANOS)) {
-      log.error("Node {}, {}.", labels.ofNode(self), NodeLabels.named(ahead.get(), labels));
+      log.error(
+          "Node {}, {}.", resources.selfLabel(), NodeLabels.named(ahead.get(), resources.labels()));
       loggedAt = now;
     }
     logged = ids;
@@ -144,14 +129,14 @@ public final class TimeCheck {
     long most;
     synchronized (groupsAhead) {
       long before = wall;
-      wall = clock.wallMillis();
+      wall = resources.clock().wallMillis();
       if (wall < before) {
         groupsAhead.allChanged();
       }
       ids = groupsAhead.nextRound();
       most = ids.stream().mapToLong(this::leadOf).max().orElse(0);
     }
-    if (ids.isEmpty() || clocks.lacksMajority(clock.nanos())) {
+    if (ids.isEmpty() || clocks.lacksMajority(resources.clock().nanos())) {
       return Optional.empty(); // If this node's clock may be wrong, ClockWatch reports it.
     }
     return Optional.of(

@@ -9,6 +9,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogResult;
 import java.time.Duration;
@@ -73,8 +74,7 @@ public record CatalogAccess(
   private CompletableFuture<Long> readBarrier() {
     Group catalog = view.local(Catalog.GROUP);
     return catalog == null
-        ? CompletableFuture.failedFuture(
-            new NodeException(Status.UNAVAILABLE, CatalogLoading.CLOSING))
+        ? Completions.failed(Status.UNAVAILABLE, CatalogLoading.CLOSING)
         : catalog.reads().libraryBarrier(null);
   }
 

@@ -5,6 +5,7 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.managed.placement.Placement;
 import io.github.skywalker.paxos.managed.placement.WitnessBounds;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
@@ -32,20 +33,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Executes the commands of the catalog. Deterministic. Thread: apply loop. */
-public final class CatalogCommands {
+public record CatalogCommands(CatalogState state) {
   /** The most nodes that are not removed. */
   public static final int MAX_NODES = 1_000;
 
-  private static final CatalogResult DONE = CatalogResult.getDefaultInstance();
-
-  private final CatalogState state;
-
-  public CatalogCommands(CatalogState state) {
-    this.state = state;
-  }
+  static final CatalogResult DONE = CatalogResult.getDefaultInstance();
 
   public CatalogResult execute(CatalogCommand command) {
     return switch (command.getCommandCase()) {
@@ -90,7 +84,14 @@ public final class CatalogCommands {
     return CatalogResult.newBuilder().setGroup(group.getId()).build();
   }
 
-  /** Throws the refusal of a command. */
+  static CatalogResult absent(String name) {
+    return refusal(Status.INVALID_NODE, noGroup(name));
+  }
+
+  private static CatalogResult absent(int group) {
+    return refusal(Status.INVALID_NODE, "the cluster has no group with the id " + group);
+  }
+
   static void requireDone(CatalogResult result) {
     if (!result.getRefusal().isEmpty()) {
       throw new NodeException(Status.valueOf(result.getRefusal()), result.getDetail());
@@ -114,12 +115,9 @@ public final class CatalogCommands {
     }
     // A new node at a known address replaces a node that has lost its disk. Rule J4.
     if (before == null) {
-      state
-          .nodes()
-          .filter(old -> isAt(old, node))
-          .toList()
-          .forEach(old ->
-              state.put(old.toBuilder().setState(CatalogNode.State.LOST).setSuccessor(id).build()));
+      for (CatalogNode old : state.nodes().filter(each -> isAt(each, node)).toList()) {
+        state.put(old.toBuilder().setState(CatalogNode.State.LOST).setSuccessor(id).build());
+      }
     }
     boolean drains = before != null && before.getState() == CatalogNode.State.DRAINING;
     state.put(
@@ -146,36 +144,25 @@ public final class CatalogCommands {
     return DONE;
   }
 
-  private CatalogResult space(CatalogNode reported) {
-    CatalogNode node = state.node(reported.getMember().getNode());
-    if (node != null) {
-      state.put(
-          node.toBuilder()
-              .setLacksSpace(reported.getLacksSpace())
-              .setLacksFiles(reported.getLacksFiles())
-              .build());
-    }
+  private CatalogResult space(CatalogNode told) {
+    state.editNode(
+        told.getMember().getNode(),
+        node -> node.setLacksSpace(told.getLacksSpace()).setLacksFiles(told.getLacksFiles()));
     return DONE;
   }
 
-  private CatalogResult machines(CatalogNode reported) {
-    CatalogNode node = state.node(reported.getMember().getNode());
-    if (node != null) {
-      state.put(NodeMachines.merged(node, reported));
-    }
+  private CatalogResult machines(CatalogNode told) {
+    state.editNode(told.getMember().getNode(), node -> NodeMachines.merge(node, told));
     return DONE;
   }
 
   private CatalogResult sizes(SizeReport report) {
-    CatalogNode node = state.node(report.getNode());
-    if (node != null) {
-      state.put(node.toBuilder().setDisk(report.getDisk()).build());
-    }
+    state.editNode(report.getNode(), node -> node.setDisk(report.getDisk()));
     for (GroupSize size : report.getGroupsList()) {
-      CatalogGroup group = state.group(size.getGroup());
-      if (group != null && SizeReports.isNewer(size, group.getSize())) {
-        state.put(group.toBuilder().setSize(size).build());
-      }
+      state.editGroup(
+          size.getGroup(),
+          row -> SizeReports.isNewer(size, row.getSize()),
+          row -> row.setSize(size));
     }
     return DONE;
   }
@@ -243,11 +230,7 @@ public final class CatalogCommands {
           "a node that has got the state takes no replicas any more. Try again");
     }
     for (int i = 0; i < missing.size(); i++) {
-      add(
-          missing.get(i),
-          asked,
-          sites,
-          asked.getImportedCount() > 0 ? FirstStates.groupAt(asked, i) : null);
+      add(missing.get(i), i, asked, sites);
     }
     if (asked.getPurpose()
         == Purpose.SHARD) { // The repeated creation of older shards states their purpose.
@@ -318,29 +301,23 @@ public final class CatalogCommands {
         .toList();
   }
 
-  private void add(
-      String name,
-      CreateGroup asked,
-      List<Placement.Site> sites,
-      @Nullable ImportedGroup imported) {
-    List<Integer> members =
-        (imported != null
-                ? imported
-                : FirstStates.place(state, 1, asked.getReplicas(), sites).get(0))
-            .getMembersList();
-    CatalogGroup group =
+  private void add(String name, int index, CreateGroup asked, List<Placement.Site> sites) {
+    ImportedGroup placed =
+        asked.getImportedCount() > 0
+            ? FirstStates.groupAt(asked, index)
+            : FirstStates.place(state, 1, asked.getReplicas(), sites).get(0);
+    CatalogGroup.Builder group =
         CatalogGroup.newBuilder()
             .setId(state.nextGroup())
             .setName(name)
             .setType(asked.getType())
             .setReplicas(asked.getReplicas())
             .setPurpose(ShardNames.purposeOf(state, asked))
-            .addAllFounders(members)
-            .addAllMembers(members)
-            .addAllConsumers(state.consumers().of(asked.getType()))
-            .build();
+            .addAllFounders(placed.getMembersList())
+            .addAllMembers(placed.getMembersList())
+            .addAllConsumers(state.consumers().of(asked.getType()));
     state.add(
-        imported == null ? group : group.toBuilder().setFirstState(imported.getState()).build());
+        (asked.getImportedCount() > 0 ? group.setFirstState(placed.getState()) : group).build());
   }
 
   private CatalogResult adopt(CatalogGroup group) {
@@ -378,7 +355,7 @@ public final class CatalogCommands {
   private CatalogResult delete(String name) {
     CatalogGroup group = state.group(name);
     if (group == null) {
-      return refusal(Status.INVALID_NODE, noGroup(name));
+      return absent(name);
     }
     remove(group);
     return done(group);
@@ -387,7 +364,7 @@ public final class CatalogCommands {
   private CatalogResult deleteShards(String name) {
     List<CatalogGroup> shards = state.shardsOf(name).toList();
     if (shards.isEmpty()) {
-      return refusal(Status.INVALID_NODE, noGroup(name));
+      return absent(name);
     }
     shards.forEach(this::remove);
     return CatalogResult.newBuilder()
@@ -407,8 +384,7 @@ public final class CatalogCommands {
   private CatalogResult recover(RecoverGroup asked) {
     CatalogGroup lost = state.group(asked.getGroup());
     if (lost == null || lost.getId() == Catalog.GROUP) {
-      return refusal(
-          Status.INVALID_NODE, "the cluster has no group with the id " + asked.getGroup());
+      return absent(asked.getGroup());
     }
     if (lost.getSplit() == SplitStage.REPLACED) { // A copy from before the seal would serve again.
       return refusal(
@@ -425,7 +401,7 @@ public final class CatalogCommands {
     if (state.nextGroup() == Integer.MAX_VALUE) {
       return refusal(Status.UNAVAILABLE, "the cluster has used all ids for groups");
     }
-    CatalogGroup group =
+    CatalogGroup.Builder heir =
         Lineage.heirOf(lost)
             .setId(state.nextGroup())
             .addFounders(asked.getNode())
@@ -434,17 +410,11 @@ public final class CatalogCommands {
             .addAllFormer(lost.getFormerList())
             .addFormer(lost.getId())
             .addAllKept(lost.getKeptList())
-            .addAllCopied(copiedAfter(lost, asked))
-            .build();
-    if (asked.hasUpTo()) {
-      group = Lineage.begun(group);
-    }
+            .addAllCopied(copiedAfter(lost, asked));
     if (lost.hasSize()) { // The copy may be older, so any checkpoint of it replaces this size.
-      group =
-          group.toBuilder()
-              .setSize(lost.getSize().toBuilder().setGroup(group.getId()).clearCheckpoint())
-              .build();
+      heir.setSize(lost.getSize().toBuilder().setGroup(heir.getId()).clearCheckpoint());
     }
+    CatalogGroup group = asked.hasUpTo() ? Lineage.begun(heir.build()) : heir.build();
     state.add(group); // First, so that no node sees only the deletion.
     state.remove(lost);
     return done(group);
@@ -474,8 +444,7 @@ public final class CatalogCommands {
   private CatalogResult copied(Recovery reported) {
     CatalogGroup group = state.group(reported.getGroup());
     if (group == null) { // Its founder must not open it, since a later recovery may copy it.
-      return refusal(
-          Status.INVALID_NODE, "the cluster has no group with the id " + reported.getGroup());
+      return absent(reported.getGroup());
     }
     if (!Lineage.isKnown(group)) {
       state.put(Lineage.copied(group, reported.getUpTo()));
@@ -492,17 +461,14 @@ public final class CatalogCommands {
   }
 
   private CatalogResult release(int id) {
-    CatalogGroup group = state.group(id);
-    if (group != null) {
-      state.put(group.toBuilder().clearFormer().clearKept().build());
-    }
+    state.editGroup(id, _ -> true, row -> row.clearFormer().clearKept());
     return DONE;
   }
 
   private CatalogResult setReplicas(CatalogGroup asked) {
     CatalogGroup group = state.group(asked.getName());
     if (group == null) {
-      return refusal(Status.INVALID_NODE, noGroup(asked.getName()));
+      return absent(asked.getName());
     }
     state.put(group.toBuilder().setReplicas(asked.getReplicas()).build());
     return done(group);
@@ -511,7 +477,7 @@ public final class CatalogCommands {
   private CatalogResult preferZone(CatalogGroup asked) {
     CatalogGroup group = state.group(asked.getName());
     if (group == null) {
-      return refusal(Status.INVALID_NODE, noGroup(asked.getName()));
+      return absent(asked.getName());
     }
     String zone = asked.getPreferredZone();
     List<String> zones = state.nodes().map(CatalogNode::getZone).distinct().sorted().toList();
@@ -567,16 +533,10 @@ public final class CatalogCommands {
   private CatalogResult plan(CatalogPlan plan) {
     plan.getReplicasList().forEach(this::replica);
     for (CatalogMove move : plan.getCancelledList()) {
-      CatalogGroup group = state.group(move.getGroup());
-      if (group != null && group.getMove().equals(move)) {
-        state.put(group.toBuilder().clearMove().build());
-      }
+      state.editGroup(move.getGroup(), row -> row.getMove().equals(move), row -> row.clearMove());
     }
     for (CatalogMove move : plan.getUnpinnedList()) {
-      CatalogGroup group = state.group(move.getGroup());
-      if (group != null && group.getPin().equals(move)) {
-        state.put(group.toBuilder().clearPin().build());
-      }
+      state.editGroup(move.getGroup(), row -> row.getPin().equals(move), row -> row.clearPin());
     }
     for (CatalogMove move : plan.getStartedList()) {
       CatalogGroup group = state.group(move.getGroup());
@@ -588,15 +548,11 @@ public final class CatalogCommands {
       }
     }
     for (CatalogNode told : plan.getDeparturesList()) {
-      CatalogNode node = state.node(told.getMember().getNode());
-      if (node != null) {
-        state.put(node.toBuilder().setDeparture(told.getDeparture()).build());
-      }
+      state.editNode(told.getMember().getNode(), node -> node.setDeparture(told.getDeparture()));
     }
     for (int id : plan.getRemovedNodesList()) {
-      CatalogNode node = state.node(id);
-      if (node != null && state.replicasOn(id) == 0) {
-        state.put(node.toBuilder().setState(CatalogNode.State.REMOVED).build());
+      if (state.replicasOn(id) == 0) {
+        state.editNode(id, node -> node.setState(CatalogNode.State.REMOVED));
       }
     }
     return DONE;

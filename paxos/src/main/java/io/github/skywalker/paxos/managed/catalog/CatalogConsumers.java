@@ -76,11 +76,6 @@ public final class CatalogConsumers {
   /* Reading. */
 
   /** Returns a number that is never 0, and changes with each restore and recovery of a group. */
-  public long historyOf(CatalogGroup group) {
-    return historyOf(group.getId());
-  }
-
-  /** See {@link #historyOf(CatalogGroup)}. */
   public long historyOf(int group) {
     return (restores + 1L) << Integer.SIZE | group;
   }

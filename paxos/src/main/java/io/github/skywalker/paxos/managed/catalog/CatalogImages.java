@@ -13,6 +13,7 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.managed.placement.Placement;
 import io.github.skywalker.paxos.managed.placement.WitnessBounds;
 import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.proto.CatalogCopy;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.managed.catalog;
 
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.util.Labels;
 import java.util.function.Supplier;

@@ -2,7 +2,7 @@ package io.github.skywalker.paxos.managed.catalog;
 
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.util.Clock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,15 +32,15 @@ public final class CatalogLoading {
   private final ArrayDeque<Call> waiting = new ArrayDeque<>();
   private Phase phase = Phase.LOADING;
 
-  public CatalogLoading(NodeResources resources) {
-    this.clock = resources.clock();
+  public CatalogLoading(Clock clock) {
+    this.clock = clock;
   }
 
   /** Completes when the catalog is loaded; fails after the timeout of calls, or with the node. */
   synchronized CompletableFuture<Void> await() {
     return switch (phase) {
       case LOADED -> CompletableFuture.completedFuture(null);
-      case CLOSED -> CompletableFuture.failedFuture(new NodeException(Status.UNAVAILABLE, CLOSING));
+      case CLOSED -> Completions.failed(Status.UNAVAILABLE, CLOSING);
       case LOADING -> {
         Call call =
             new Call(clock.nanos() + CatalogAccess.TIMEOUT.toNanos(), new CompletableFuture<>());

@@ -7,8 +7,10 @@ import com.google.common.collect.Maps;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Shard;
+import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.paxos.managed.placement.WitnessBounds;
 import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.proto.CatalogMove;
@@ -36,6 +38,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -192,6 +195,14 @@ public final class CatalogState {
     nodes.put(node.getMember().getNode(), node);
   }
 
+  /** Changes the row of a node, if there is one. */
+  void editNode(int id, UnaryOperator<CatalogNode.Builder> change) {
+    CatalogNode node = node(id);
+    if (node != null) {
+      put(change.apply(node.toBuilder()).build());
+    }
+  }
+
   /* Groups. */
 
   public @Nullable CatalogGroup group(int id) {
@@ -209,6 +220,11 @@ public final class CatalogState {
   @Nullable String lastNameOf(int id) {
     CatalogGroup group = groups.get(id);
     return group != null ? group.getName() : deletedNames.get(id);
+  }
+
+  /** Returns the groups with some ids, as far as they exist. */
+  public Stream<CatalogGroup> rowsOf(Collection<Integer> ids) {
+    return ids.stream().map(groups::get).filter(Objects::nonNull);
   }
 
   /** Returns the names and addresses in this state. */
@@ -234,7 +250,6 @@ public final class CatalogState {
         .filter(Objects::nonNull);
   }
 
-  /** Returns a view of the ids of all groups. */
   public NavigableSet<Integer> groupIds() {
     return groups.navigableKeySet();
   }
@@ -285,17 +300,13 @@ public final class CatalogState {
 
   /** Returns the groups of a type, in no order. */
   public Stream<CatalogGroup> groupsOf(String type) {
-    return groupsByType.getOrDefault(type, Set.of()).stream()
-        .filter(id -> id != Catalog.GROUP)
-        .map(groups::get)
-        .filter(Objects::nonNull);
+    return rowsOf(groupsByType.getOrDefault(type, Set.of()))
+        .filter(row -> row.getId() != Catalog.GROUP);
   }
 
   /** Returns the groups of the shards with a name, ordered by id. */
   public Stream<CatalogGroup> shardsOf(String name) {
-    return groupsOfShards.getOrDefault(name, Set.of()).stream()
-        .map(groups::get)
-        .filter(Objects::nonNull);
+    return rowsOf(groupsOfShards.getOrDefault(name, Set.of()));
   }
 
   /** Like {@link #shardsOf}, without the shards that their children have replaced. */
@@ -315,6 +326,11 @@ public final class CatalogState {
   public boolean isSplit(int id) {
     CatalogGroup row = group(id);
     return row != null ? !serves(row) : ancestors.containsKey(id);
+  }
+
+  /** See {@link #isSplit(int)}. */
+  public boolean isSplit(GroupKey group) {
+    return group.hasId() ? isSplit(group.id()) : isSplit(group.name());
   }
 
   /** See {@link #isSplit(int)}. */
@@ -373,7 +389,7 @@ public final class CatalogState {
 
   /** Returns the groups that name failed replicas. */
   public Stream<CatalogGroup> failing() {
-    return failing.stream().map(groups::get).filter(Objects::nonNull);
+    return rowsOf(failing);
   }
 
   public int nextGroup() {
@@ -420,11 +436,7 @@ public final class CatalogState {
       before.getFormerList().forEach(recoveredBy::remove);
     }
     group.getCopiedList().forEach(replica -> copied.put(replica.getGroup(), replica));
-    if (group.getFailedCount() > 0) {
-      failing.add(id);
-    } else {
-      failing.remove(id);
-    }
+    var _ = group.getFailedCount() > 0 ? failing.add(id) : failing.remove(id);
     // A new size must not let readers see a count that is too low for a moment.
     if (before == null
         || !before.getMembersList().equals(group.getMembersList())
@@ -436,6 +448,15 @@ public final class CatalogState {
       sortedNames.add(group.getName());
     }
     var _ = holds(group, self) ? own.add(id) : own.remove(id);
+  }
+
+  /** Changes the row of a group, if there is one that meets a condition. */
+  void editGroup(
+      int id, Predicate<CatalogGroup> condition, UnaryOperator<CatalogGroup.Builder> change) {
+    CatalogGroup row = group(id);
+    if (row != null && condition.test(row)) {
+      put(change.apply(row.toBuilder()).build());
+    }
   }
 
   void remove(CatalogGroup group) {
@@ -456,22 +477,20 @@ public final class CatalogState {
     CatalogGroup removed = groups.remove(group.getId());
     count(removed, -1);
     countBytes(removed, -1);
-    groupsByType.computeIfPresent(
-        group.getType(),
-        (type, same) -> same.remove(group.getId()) && same.isEmpty() ? null : same);
-    ShardNames.shardOf(group)
-        .ifPresent(shard ->
-            groupsOfShards.computeIfPresent(
-                shard.name(),
-                (name, same) -> same.remove(group.getId()) && same.isEmpty() ? null : same));
+    removeFrom(groupsByType, group.getType(), group.getId());
+    String shards = ShardNames.shardOf(group).map(Shard::name).orElse(null);
+    if (shards != null) {
+      removeFrom(groupsOfShards, shards, group.getId());
+    }
     own.remove(group.getId());
     replaced.addAndGet(serves(group) ? 0 : -1);
-    ShardNames.shardOf(group)
-        .filter(shard -> !groupsOfShards.containsKey(shard.name()))
-        .ifPresent(last ->
-            ancestors
-                .values()
-                .removeIf(name -> Shard.ofGroup(name).orElseThrow().name().equals(last.name())));
+    if (shards != null && !groupsOfShards.containsKey(shards)) {
+      ancestors.values().removeIf(name -> Shard.ofGroup(name).orElseThrow().name().equals(shards));
+    }
+  }
+
+  private static void removeFrom(Map<String, Set<Integer>> index, String key, int id) {
+    index.computeIfPresent(key, (_, same) -> same.remove(id) && same.isEmpty() ? null : same);
   }
 
   /** Whether a node should have a replica of a group. */

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.managed.catalog;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.paxos.controllers.health.FactReader;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.group.Group;
@@ -13,10 +14,12 @@ import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Tenure;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.changes.Subscription;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.util.Labels;
+import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,7 +29,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The state of the nodes and replicas of the catalog, as heartbeats have told it. Thread: any. */
+/**
+ * The cluster as one node sees it: its copy of the catalog, and the state of the nodes and replicas
+ * as heartbeats have told it. All parts of the managed layer get the loop, the time and the options
+ * of their node from here. Thread: any.
+ */
 public final class ClusterView {
   private final int self;
   private final NodeResources resources;
@@ -51,6 +58,37 @@ public final class ClusterView {
 
   public int self() {
     return self;
+  }
+
+  public NodeResources resources() {
+    return resources;
+  }
+
+  public ManagedOptions options() {
+    return resources.options().managed().orElseThrow();
+  }
+
+  public long leaseNanos() {
+    return resources.options().lease().toNanos();
+  }
+
+  public RunLoop loop() {
+    return resources.loops().ofManagement();
+  }
+
+  /** Returns the time of the node's monotonic clock, in nanoseconds. */
+  public long now() {
+    return resources.clock().nanos();
+  }
+
+  /** Runs a task on the management loop after some nanoseconds. */
+  public RunLoop.Timer after(long nanos, Runnable task) {
+    return loop().at(now() + nanos, task);
+  }
+
+  /** Whether the cluster may use the features of a format. */
+  public boolean hasFinalized(int format) {
+    return resources.storage().directory().finalizedFormat() >= format;
   }
 
   public Labels labels() {

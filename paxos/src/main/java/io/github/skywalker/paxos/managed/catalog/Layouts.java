@@ -1,6 +1,9 @@
 package io.github.skywalker.paxos.managed.catalog;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.paxos.managed.placement.DiskLoad;
@@ -8,6 +11,7 @@ import io.github.skywalker.paxos.managed.placement.Placement;
 import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.paxos.runtime.changes.Tally;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogNode;
@@ -15,10 +19,9 @@ import io.github.skywalker.proto.DiskUse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -37,7 +40,7 @@ public final class Layouts {
   private final WorkList unsettled;
 
   /** The number of groups that each node leads. Guarded by `this`. */
-  private final Map<Integer, Integer> masters = new HashMap<>();
+  private final Multiset<Integer> masters = HashMultiset.create();
 
   /** Created by the first use, so that a node without a page does not follow the masters. */
   private final Supplier<Tally<Integer>> leaders = Suppliers.memoize(this::tallyLeaders);
@@ -73,11 +76,7 @@ public final class Layouts {
 
   /** Returns the groups of {@link Catalog#overview}. */
   public List<CatalogGroup> unsettled() {
-    CatalogState state = view.catalog();
-    return unsettled.nextRound().stream()
-        .map(id -> state.group(id))
-        .filter(Objects::nonNull)
-        .toList();
+    return view.catalog().rowsOf(unsettled.nextRound()).toList();
   }
 
   /** Returns the groups of {@link Catalog#excerpt}. */
@@ -96,7 +95,7 @@ public final class Layouts {
     var _ = leaders.get().update();
     CatalogState state = view.catalog();
     int groups = state.namedGroups() + (state.group(Catalog.GROUP) == null ? 0 : 1);
-    return new Layout.Excerpt(some, groups, masters);
+    return new Layout.Excerpt(some, groups, Maps.toMap(masters.elementSet(), masters::count));
   }
 
   private Tally<Integer> tallyLeaders() {
@@ -104,9 +103,7 @@ public final class Layouts {
         .withProgress()
         .dependingOn(view::runningIds)
         .tally(
-            this::leaderOf,
-            (group, leader, sign) ->
-                masters.merge(leader, sign, (led, more) -> led + more == 0 ? null : led + more));
+            this::leaderOf, (_, node, sign) -> masters.setCount(node, masters.count(node) + sign));
   }
 
   private @Nullable Integer leaderOf(int group) {
@@ -126,8 +123,7 @@ public final class Layouts {
     List<Layout.Host> nodes =
         state
             .nodes()
-            .map(node ->
-                host(view, node, state.bytesOn(node.getMember().getNode()), absences.apply(node)))
+            .map(node -> host(node, absences.apply(node)))
             .sorted(
                 Comparator.comparing(Layout.Host::zone)
                     .thenComparing(host -> host.member().host())
@@ -142,14 +138,13 @@ public final class Layouts {
     return new Layout(
         clusterId,
         nodes,
-        groups.stream().map(group -> group(view, group, active)).toList(),
+        groups.stream().map(group -> group(group, active)).toList(),
         state.isPaused(),
         notes,
         roundTrips);
   }
 
-  private static Layout.Host host(
-      ClusterView view, CatalogNode node, long groupBytes, Optional<Layout.Absence> absence) {
+  private Layout.Host host(CatalogNode node, Optional<Layout.Absence> absence) {
     int id = node.getMember().getNode();
     Layout.State state =
         switch (node.getState()) {
@@ -163,7 +158,7 @@ public final class Layouts {
         state,
         view.isUp(id),
         view.catalog().replicasOn(id),
-        volume(node.getDisk(), node.getWitness() ? 0 : groupBytes),
+        volume(node.getDisk(), node.getWitness() ? 0 : view.catalog().bytesOn(id)),
         node.getWitness(),
         absence);
   }
@@ -179,8 +174,7 @@ public final class Layouts {
                 new DiskLoad(disk).isFillingUp()));
   }
 
-  private static Layout.Group group(
-      ClusterView view, CatalogGroup group, List<Placement.Site> active) {
+  private Layout.Group group(CatalogGroup group, List<Placement.Site> active) {
     List<Layout.Replica> replicas =
         view.facts(group).members().stream()
             .map(each -> new Layout.Replica(each.node(), each.votes(), each.chosenUpTo()))
@@ -211,8 +205,7 @@ public final class Layouts {
   /** Names the full nodes, and those that lack room for a group which needs another member. */
   public Stream<String> notesOnSpace(Collection<CatalogGroup> groups) {
     CatalogState state = view.catalog();
-    List<Integer> usable = stayingNodes();
-    Set<Integer> staying = Set.copyOf(usable);
+    Set<Integer> staying = new LinkedHashSet<>(stayingNodes());
     Supplier<Map<Integer, DiskLoad>> disks =
         Suppliers.memoize(() -> DiskLoad.of(state.allNodes(), state.groups()));
     Stream<String> waiting =
@@ -223,12 +216,12 @@ public final class Layouts {
                     < group.getReplicas())
             .sorted(Comparator.comparingLong(group -> -group.getSize().getBytes()))
             .limit(MAX_NOTES)
-            .flatMap(group -> nodesWithoutRoom(state, group, usable, disks.get()));
+            .flatMap(group -> nodesWithoutRoom(state, group, staying, disks.get()));
     return Stream.concat(NodeShortages.describe(state).stream(), waiting);
   }
 
   private static Stream<String> nodesWithoutRoom(
-      CatalogState state, CatalogGroup group, List<Integer> nodes, Map<Integer, DiskLoad> disks) {
+      CatalogState state, CatalogGroup group, Set<Integer> nodes, Map<Integer, DiskLoad> disks) {
     List<Integer> small = new ArrayList<>();
     for (int node : nodes) {
       DiskLoad disk = disks.get(node);

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class ManualMove {
   private final CatalogState state;
   private final CatalogGroup group;
+  private final CatalogMove move;
   private final int from;
   private final int to;
   private final Labels labels;
@@ -32,12 +33,19 @@ public final class ManualMove {
     this.group = group;
     this.from = asked.getFrom();
     this.to = asked.getTo();
+    this.move =
+        CatalogMove.newBuilder()
+            .setGroup(group.getId())
+            .setVersion(group.getVersion())
+            .setFrom(from)
+            .setTo(to)
+            .build();
   }
 
   static CatalogResult begin(CatalogState state, MoveReplica asked) {
     CatalogGroup group = state.group(asked.getName());
     if (group == null) {
-      return CatalogCommands.refusal(Status.INVALID_NODE, CatalogCommands.noGroup(asked.getName()));
+      return CatalogCommands.absent(asked.getName());
     }
     for (int id : List.of(asked.getFrom(), asked.getTo())) {
       CatalogNode node = state.node(id);
@@ -62,13 +70,6 @@ public final class ManualMove {
             conflict != null ? Status.CONFLICT : Status.UNAVAILABLE, refusal(group, reason));
       }
     }
-    CatalogMove move =
-        CatalogMove.newBuilder()
-            .setGroup(group.getId())
-            .setVersion(group.getVersion())
-            .setFrom(from)
-            .setTo(to)
-            .build();
     state.put(group.toBuilder().setMove(move).setPin(move).build());
     return CatalogCommands.done(group);
   }
@@ -77,8 +78,8 @@ public final class ManualMove {
     return "the group \"" + group.getName() + "\" is not moved: " + reason;
   }
 
-  private boolean hasSameNodes(CatalogMove move) {
-    return move.getFrom() == from && move.getTo() == to;
+  private boolean hasSameNodes(CatalogMove other) {
+    return other.getFrom() == from && other.getTo() == to;
   }
 
   private @Nullable String conflict() {
@@ -99,8 +100,7 @@ public final class ManualMove {
     if (group.hasMove()) {
       return "another move of it is in progress. Wait for its end";
     }
-    if (!state.allows(
-        group, CatalogMove.newBuilder().setFrom(from).setTo(to).build(), member -> true)) {
+    if (!state.allows(group, move, _ -> true)) {
       return "node " + labels.ofNode(to) + " is a witness, and it would have too few full replicas";
     }
     if (othersInZoneOf(to) > othersInZoneOf(from)) {
@@ -126,26 +126,23 @@ public final class ManualMove {
 
   private @Nullable String obstacleOfTarget() {
     CatalogNode target = Objects.requireNonNull(state.node(to));
+    String node = "node " + labels.ofNode(to);
     if (!Placement.Site.stays(target)) {
-      return "node " + labels.ofNode(to) + " is drained or lost. Choose another node";
+      return node + " is drained or lost. Choose another node";
     }
     if (group.getFailedList().contains(to)) {
-      return "a replica of it has failed on node "
-          + labels.ofNode(to)
-          + ". Look at the health of that node";
+      return "a replica of it has failed on " + node + ". Look at the health of that node";
     }
     if (group.hasSize() && DiskLoad.reportOf(target) == null) {
-      return "node " + labels.ofNode(to) + " has not reported its free space yet. Repeat the call";
+      return node + " has not reported its free space yet. Repeat the call";
     }
     if (target.getLacksFiles()) {
-      return "node "
-          + labels.ofNode(to)
-          + " is near its limit of open files. Look at the health of that node";
+      return node + " is near its limit of open files. Look at the health of that node";
     }
     if (target.getLacksSpace() || !hasRoom()) {
       return String.format(
-          "node %s has too little room for its %s bytes. Free space there, or choose another node",
-          labels.ofNode(to), group.getSize().getBytes());
+          "%s has too little room for its %s bytes. Free space there, or choose another node",
+          node, group.getSize().getBytes());
     }
     return null;
   }

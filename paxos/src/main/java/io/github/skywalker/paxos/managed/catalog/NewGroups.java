@@ -2,8 +2,8 @@ package io.github.skywalker.paxos.managed.catalog;
 
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.proto.CatalogGroup;
-import io.github.skywalker.util.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,8 @@ public final class NewGroups {
   private record Created(int id, long at, CompletableFuture<Integer> answer) {}
 
   private final ClusterView view;
-  private final Clock clock;
+
+  /** Waits until the running nodes know the deletions that this node knows. */
   private final Supplier<CompletableFuture<Void>> knownDeletions;
 
   // All guarded by `this`.
@@ -39,16 +40,9 @@ public final class NewGroups {
   private final Map<Integer, CompletableFuture<Void>> unopened = new TreeMap<>();
   private boolean isStopped;
 
-  /**
-   * Creates an empty list.
-   *
-   * @param knownDeletions waits until the running nodes know the deletions that this node knows
-   */
-  public NewGroups(
-      ClusterView view, Clock clock, Supplier<CompletableFuture<Void>> knownDeletions) {
-    this.knownDeletions = knownDeletions;
+  public NewGroups(ClusterView view, Supplier<CompletableFuture<Void>> knownDeletions) {
     this.view = view;
-    this.clock = clock;
+    this.knownDeletions = knownDeletions;
   }
 
   /**
@@ -79,8 +73,7 @@ public final class NewGroups {
         shard.isEmpty()
             ? Stream.of(id)
             : view.catalog().shardsOf(shard.get().name()).map(CatalogGroup::getId);
-    return CompletableFuture.allOf(ids.map(wait::apply).toArray(CompletableFuture<?>[]::new))
-        .thenApply(all -> id);
+    return Completions.allOf(ids.map(wait::apply)).thenApply(all -> id);
   }
 
   private synchronized CompletableFuture<?> awaitReplica(int id) {
@@ -96,7 +89,7 @@ public final class NewGroups {
       answer.complete(id);
     }
     if (waitsForMaster) {
-      groups.add(new Created(id, clock.nanos(), answer));
+      groups.add(new Created(id, view.now(), answer));
     }
     return answer;
   }
@@ -129,7 +122,7 @@ public final class NewGroups {
     synchronized (this) {
       isStopped = true;
     }
-    check(clock.nanos(), id -> false);
+    check(view.now(), id -> false);
   }
 
   private long limit() {

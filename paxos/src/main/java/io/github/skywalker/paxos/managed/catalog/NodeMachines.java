@@ -36,7 +36,6 @@ public final class NodeMachines {
     return MachineVersions.of(versions);
   }
 
-  /** Returns an entry. */
   public static TypeMachines of(String type, MachineVersions supported, MachineVersions reached) {
     TypeMachines.Builder entry = TypeMachines.newBuilder().setType(type);
     supported
@@ -46,11 +45,11 @@ public final class NodeMachines {
     return entry.build();
   }
 
-  /** Returns a row in which the reported entries replace those of the same types. */
-  static CatalogNode merged(CatalogNode node, CatalogNode report) {
+  /** Lets the reported entries replace those of the same types. */
+  static CatalogNode.Builder merge(CatalogNode.Builder node, CatalogNode report) {
     Map<String, TypeMachines> types = new TreeMap<>();
     node.getTypesList().forEach(each -> types.put(each.getType(), each));
     report.getTypesList().forEach(each -> types.put(each.getType(), each));
-    return node.toBuilder().clearTypes().addAllTypes(types.values()).build();
+    return node.clearTypes().addAllTypes(types.values());
   }
 }

@@ -2,7 +2,6 @@ package io.github.skywalker.paxos.managed.catalog;
 
 import com.google.common.collect.Iterables;
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
@@ -43,7 +42,6 @@ public final class SizeReports {
   private final HostedGroups groups;
   private final Tasks tasks;
   private final CatalogAccess catalog;
-  private final long periodNanos;
   private final Tally<Share> shares;
   private final SortedMap<Integer, Share> withNews = new TreeMap<>();
   private long reportedBytes;
@@ -53,17 +51,11 @@ public final class SizeReports {
 
   private @Nullable Long checkedAt;
 
-  public SizeReports(
-      NodeOptions options,
-      ClusterView view,
-      HostedGroups groups,
-      Tasks tasks,
-      CatalogAccess catalog) {
+  public SizeReports(ClusterView view, HostedGroups groups, Tasks tasks, CatalogAccess catalog) {
     this.view = view;
     this.groups = groups;
     this.tasks = tasks;
     this.catalog = catalog;
-    this.periodNanos = 2 * options.lease().toNanos();
     this.shares =
         view.subscribe("sizes")
             .withProgress()
@@ -100,7 +92,7 @@ public final class SizeReports {
     CatalogNode row = state.node(view.self());
     if (row == null
         || tasks.isBusy(Tasks.SIZES)
-        || (row.hasDisk() && checkedAt != null && now - checkedAt < periodNanos)) {
+        || (row.hasDisk() && checkedAt != null && now - checkedAt < 2 * view.leaseNanos())) {
       return;
     }
     if (measurement.getCapacityBytes() == 0

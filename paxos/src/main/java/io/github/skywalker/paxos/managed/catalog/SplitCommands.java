@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.managed.catalog;
 
+import static io.github.skywalker.paxos.managed.catalog.CatalogCommands.DONE;
+
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Status;
@@ -19,8 +21,6 @@ import java.util.Optional;
  * Thread: apply loop.
  */
 record SplitCommands(CatalogState state) {
-
-  private static final CatalogResult DONE = CatalogResult.getDefaultInstance();
 
   CatalogResult order(SplitOrder order) {
     if (!ShardNames.countsOf(state, order.getName()).equals(List.of(order.getCount()))) {

@@ -4,6 +4,7 @@ import static io.github.skywalker.util.PrintableCopy.printable;
 
 import com.google.common.base.Throwables;
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Labels;
@@ -17,7 +18,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,20 +84,18 @@ public final class Tasks {
       return;
     }
     running.put(key, new Step(description, clock.nanos()));
-    var _ =
-        step.get()
-            .whenCompleteAsync(
-                (result, failure) -> {
-                  running.remove(key);
-                  if (failure == null) {
-                    failures.remove(key);
-                    busy.remove(key);
-                    ended.run();
-                  } else if (!isStopped) {
-                    failed(key, description + " has failed: " + reasonOf(failure), failure);
-                  }
-                },
-                loop);
+    var _ = step.get().whenCompleteAsync((_, failure) -> end(key, description, failure), loop);
+  }
+
+  private void end(int key, String description, @Nullable Throwable failure) {
+    running.remove(key);
+    if (failure == null) {
+      failures.remove(key);
+      busy.remove(key);
+      ended.run();
+    } else if (!isStopped) {
+      failed(key, description + " has failed: " + reasonOf(failure), failure);
+    }
   }
 
   /**
@@ -116,14 +117,7 @@ public final class Tasks {
    */
   public void poll(
       int key, String description, Supplier<CompletableFuture<Boolean>> question, Runnable yes) {
-    runIf(
-        key,
-        description,
-        question,
-        () -> {
-          yes.run();
-          return CompletableFuture.completedFuture(null);
-        });
+    runIf(key, description, question, () -> CompletableFuture.completedFuture(key).thenRun(yes));
   }
 
   /** Like {@link #poll}, and the step continues after the answer yes. */
@@ -132,22 +126,10 @@ public final class Tasks {
       String description,
       Supplier<CompletableFuture<Boolean>> question,
       Supplier<CompletableFuture<Void>> yes) {
-    run(
-        key,
-        description,
-        () ->
-            question
-                .get()
-                .thenComposeAsync(
-                    answer -> {
-                      if (answer && !isStopped) {
-                        return yes.get();
-                      }
-                      CompletableFuture<Void> over = new CompletableFuture<>();
-                      loop.at(clock.nanos() + POLL.toNanos(), () -> over.complete(null));
-                      return over;
-                    },
-                    loop));
+    Function<Boolean, CompletableFuture<Void>> next =
+        isYes ->
+            isYes && !isStopped ? yes.get() : Completions.at(loop, clock.nanos() + POLL.toNanos());
+    run(key, description, () -> question.get().thenComposeAsync(next, loop));
   }
 
   private void failed(int key, String why, Throwable failure) {

@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.managed.moves;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.placement.FailedMembers;
@@ -16,7 +15,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -36,18 +34,14 @@ public final class FailedReplicas {
   private record Replica(int group, int node) {}
 
   private final ClusterView view;
-  private final long replaceNanos;
-  private final long periodNanos;
   private final WorkList lackingVotes;
 
   private Map<Replica, Long> failingSince = Map.of();
   private List<ReplicaFailure> changes = List.of();
   private @Nullable Long lookedAt;
 
-  FailedReplicas(NodeOptions options, ClusterView view) {
+  FailedReplicas(ClusterView view) {
     this.view = view;
-    this.replaceNanos = options.managed().orElseThrow().replaceAfter().toNanos();
-    this.periodNanos = options.lease().toNanos() / 2;
     this.lackingVotes =
         view.subscribe("failed replicas").dependingOn(view::runningIds).list(this::lacksVote);
   }
@@ -62,15 +56,12 @@ public final class FailedReplicas {
    * changed.
    */
   boolean check(long now) {
-    if (lookedAt == null || now - lookedAt >= periodNanos) {
+    if (lookedAt == null || now - lookedAt >= view.leaseNanos() / 2) {
       lookedAt = now;
       Map<Replica, Long> before = failingSince;
       failingSince = new HashMap<>();
       changes = new ArrayList<>();
-      lackingVotes.nextRound().stream()
-          .map(id -> view.catalog().group(id))
-          .filter(Objects::nonNull)
-          .forEach(row -> findFailed(row, before, now));
+      view.catalog().rowsOf(lackingVotes.nextRound()).forEach(row -> findFailed(row, before, now));
       view.catalog().failing().forEach(this::findMended);
     }
     return !changes.isEmpty();
@@ -105,7 +96,8 @@ public final class FailedReplicas {
         Replica replica = new Replica(row.getId(), node);
         long since = before.getOrDefault(replica, now);
         failingSince.put(replica, since);
-        if (now - since >= replaceNanos && !row.getFailedList().contains(node)) {
+        if (now - since >= view.options().replaceAfter().toNanos()
+            && !row.getFailedList().contains(node)) {
           change(row, node, true);
         }
       }

@@ -20,7 +20,6 @@ import java.util.stream.IntStream;
  */
 record MoveCheck(CatalogGroup group, GroupFacts facts, Map<Integer, Site> sites) {
 
-  /** The reasons to cancel a move. */
   enum Reason {
     PAUSED("moves are paused"),
     OVERDUE("the copy makes no progress"),

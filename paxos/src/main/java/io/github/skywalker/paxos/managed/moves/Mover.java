@@ -6,7 +6,6 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.NodeException;
-import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
@@ -14,12 +13,12 @@ import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
-import io.github.skywalker.paxos.managed.catalog.Members;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
 import io.github.skywalker.paxos.protocol.life.GroupFacts;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
@@ -72,17 +71,15 @@ public final class Mover {
   private final ClusterView view;
   private final Tasks tasks;
   private final CatalogAccess catalog;
-  private final long leaseNanos;
   private final Map<Integer, Goal> goals = new HashMap<>();
 
   /** Since when this node knows a newer membership of a group than the catalog. */
   private final Map<Integer, Long> unreportedSince = new HashMap<>();
 
-  public Mover(NodeOptions options, ClusterView view, Tasks tasks, CatalogAccess catalog) {
+  public Mover(ClusterView view, Tasks tasks, CatalogAccess catalog) {
     this.view = view;
     this.tasks = tasks;
     this.catalog = catalog;
-    this.leaseNanos = options.lease().toNanos();
   }
 
   /** Forgets the groups that have left this node, or have no work. */
@@ -177,7 +174,7 @@ public final class Mover {
       return false;
     }
     return replica.leads()
-        || now - unreportedSince.computeIfAbsent(row.getId(), id -> now) >= leaseNanos;
+        || now - unreportedSince.computeIfAbsent(row.getId(), id -> now) >= view.leaseNanos();
   }
 
   /** Whether the new member has all values that were chosen a lease ago. */
@@ -205,7 +202,7 @@ public final class Mover {
       goal.instance = chosen;
       goal.setAt = now;
     }
-    return vote && goal.reachedOneOf != null && now - goal.reachedOneOf <= leaseNanos;
+    return vote && goal.reachedOneOf != null && now - goal.reachedOneOf <= view.leaseNanos();
   }
 
   private void change(CatalogGroup row, Group group, Membership membership) {

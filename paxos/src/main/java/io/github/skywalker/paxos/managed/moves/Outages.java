@@ -4,7 +4,6 @@ import com.google.common.collect.Maps;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.ManagedOptions;
-import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.requests.Silence;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.placement.Placement;
@@ -61,7 +60,6 @@ public final class Outages {
 
   private final ClusterView view;
   private final ManagedOptions options;
-  private final long ephemeralNanos;
   private List<Placement.Site> lastSites = List.of();
   private volatile Map<Integer, Outage> outages = Map.of();
   private volatile Set<Integer> possiblyLost = Set.of();
@@ -75,10 +73,9 @@ public final class Outages {
   private volatile boolean areMany;
   private volatile @Nullable String held;
 
-  public Outages(ClusterView view, NodeOptions options) {
+  public Outages(ClusterView view) {
     this.view = view;
-    this.options = options.managed().orElseThrow();
-    this.ephemeralNanos = EPHEMERAL_LEASES * options.lease().toNanos();
+    this.options = view.options();
   }
 
   /** Looks at all nodes that are not removed, and returns them for the placement. */
@@ -192,7 +189,9 @@ public final class Outages {
 
   private long patienceFor(@Nullable CatalogNode node) {
     long limit = options.replaceAfter().toNanos();
-    return node != null && node.getEphemeral() ? Math.min(limit, ephemeralNanos) : limit;
+    return node != null && node.getEphemeral()
+        ? Math.min(limit, EPHEMERAL_LEASES * view.leaseNanos())
+        : limit;
   }
 
   /** Describes the outage of a node for users; empty if it is up. Thread: any. */

@@ -3,7 +3,6 @@ package io.github.skywalker.paxos.managed.moves;
 import com.google.common.collect.Maps;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ManagedOptions;
-import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogMachine;
@@ -15,14 +14,12 @@ import io.github.skywalker.paxos.managed.placement.MoveLimits;
 import io.github.skywalker.paxos.managed.placement.Placement;
 import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
-import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.changes.Breaks;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogPlan;
 import io.github.skywalker.proto.ReplicaFailure;
-import io.github.skywalker.storage.node.NodeDirectory;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -32,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,12 +39,14 @@ public final class Planner {
   /** The most moves in one command. */
   private static final int MAX_MOVES = 1_000;
 
+  /** The longer pause if only sizes have changed, which they do all the time in a busy cluster. */
+  private static final int REPORT_PAUSE_LEASES = 2;
+
   private static final int FORMAT_THAT_IGNORES_PAUSES = 9;
 
   private static final Logger log = LoggerFactory.getLogger(Planner.class);
 
   private final ClusterView view;
-  private final NodeDirectory directory;
   private final CatalogMachine machine;
   private final Outages outages;
   private final TypeVersions versions;
@@ -59,9 +59,6 @@ public final class Planner {
   private final Breaks breaks;
   private final MoveLimits limits;
   private final long pauseNanos;
-
-  /** The longer pause if only sizes have changed, which they do all the time in a busy cluster. */
-  private final long reportPauseNanos;
 
   /** The input of the last plan that had nothing to do. */
   private List<Placement.Site> settledSites = List.of();
@@ -86,30 +83,26 @@ public final class Planner {
   private final Set<Reason> cancellations = EnumSet.noneOf(Reason.class);
 
   public Planner(
-      NodeResources resources,
       ClusterView view,
       CatalogMachine machine,
       Outages outages,
       TypeVersions versions,
       Tasks tasks,
       CatalogAccess catalog) {
-    NodeOptions options = resources.options();
     this.view = view;
-    this.directory = resources.storage().directory();
-    this.breaks = new Breaks(resources.clock());
+    this.breaks = new Breaks(view::now);
     this.machine = machine;
     this.outages = outages;
     this.versions = versions;
     this.tasks = tasks;
     this.catalog = catalog;
-    this.failed = new FailedReplicas(options, view);
-    ManagedOptions managed = options.managed().orElseThrow();
+    this.failed = new FailedReplicas(view);
+    ManagedOptions managed = view.options();
     this.timeouts = new MoveTimeouts(managed.moveTimeout(), view.labels());
     this.pins = new Pins(managed.pinTime());
     this.held = new HeldMoves(view);
     this.limits = new MoveLimits(managed.maxMovesPerNode(), managed.maxTinyMovesPerNode());
-    this.reportPauseNanos = 2 * options.lease().toNanos();
-    this.pauseNanos = options.heartbeatPeriod().toNanos() / 2;
+    this.pauseNanos = view.resources().options().heartbeatPeriod().toNanos() / 2;
   }
 
   public void check(List<Placement.Site> sites, long now) {
@@ -132,7 +125,7 @@ public final class Planner {
             && !held.haveChanged()
             && edits == settledEdits
             && withoutFigures(sites).equals(withoutFigures(settledSites))
-            && (!hasNewSizes || now - plannedAt < reportPauseNanos)
+            && (!hasNewSizes || now - plannedAt < REPORT_PAUSE_LEASES * view.leaseNanos())
             && !pins.isDue(now)
             && !timeouts.isDue(now);
     if ((hasOnlyCreations && changes == settledChanges && machine.isSealed())
@@ -256,15 +249,9 @@ public final class Planner {
       }
     }
     if (!groups.stream().allMatch(this::isPaused)) {
+      Predicate<CatalogGroup> mayChange = group -> !isPaused(group) && canChange(group);
       Placement.Plan next =
-          Placement.plan(
-              sites,
-              groups,
-              group -> !isPaused(group) && canChange(group),
-              new HeardVotes(),
-              timeouts.alsoAvoiding(
-                  (group, node) -> isTooOld(group, node) || avoidsWaiter(group, node, siteOf)),
-              limits);
+          Placement.plan(sites, groups, mayChange, new HeardVotes(siteOf), timeouts, limits);
       next.displaced().stream()
           .limit(MAX_MOVES)
           .forEach(move -> cancel(move, Reason.DISPLACED, plan));
@@ -282,17 +269,14 @@ public final class Planner {
       isIncomplete |= site.isLeaving() && !site.isUp(); // Its time may end without another change.
     }
     // No change of the catalog tells when these replicas vote.
-    isIncomplete |=
-        !needNoMoves(
-            lackingVotes.stream().map(id -> state.group(id)).filter(Objects::nonNull).toList(),
-            sites);
+    isIncomplete |= !needNoMoves(state.rowsOf(lackingVotes).toList(), sites);
     return plan.build();
   }
 
   /** The replicas of a closing ephemeral node cannot wait for the end of a pause. Rule G25. */
   private boolean isPaused(CatalogGroup group) {
     return view.catalog().isPaused()
-        && (directory.finalizedFormat() < FORMAT_THAT_IGNORES_PAUSES
+        && (!view.hasFinalized(FORMAT_THAT_IGNORES_PAUSES)
             || group.getMembersList().stream().noneMatch(view::drainsItself));
   }
 
@@ -315,17 +299,28 @@ public final class Planner {
     cancellations.add(reason);
   }
 
-  private boolean avoidsWaiter(int group, int node, Map<Integer, Placement.Site> sites) {
-    CatalogGroup row = view.catalog().group(group);
-    ReplicaFacts target = view.replica(node, group);
-    // A plan asks for each pair of a group and a node, and nearly all of them have no replica.
-    boolean avoids =
-        row != null && target.isOpen() && new MoveCheck(row, view.facts(row), sites).avoids(target);
-    isIncomplete |= avoids; // No change of the catalog tells when the wait ends.
-    return avoids;
-  }
-
   private final class HeardVotes implements Placement.Votes {
+    private final Map<Integer, Placement.Site> sites;
+
+    HeardVotes(Map<Integer, Placement.Site> sites) {
+      this.sites = sites;
+    }
+
+    @Override
+    public boolean isUnfit(int node, int group) {
+      CatalogGroup row = view.catalog().group(group);
+      // A plan asks for each pair of a group and a node, and nearly all of them have no replica.
+      ReplicaFacts target = view.replica(node, group);
+      boolean isUnfit =
+          row != null
+              && (versions.isTooOld(node, row)
+                  || (target.isOpen()
+                      && new MoveCheck(row, view.facts(row), sites).avoids(target)));
+      isIncomplete |=
+          isUnfit; // No change of the catalog tells of a new release, or the end of a wait.
+      return isUnfit;
+    }
+
     @Override
     public boolean votes(int node, int group) {
       boolean votes = view.replica(node, group).votes();
@@ -339,13 +334,6 @@ public final class Planner {
     public StateCondition condition(int node, int group) {
       return view.replica(node, group).copy().condition();
     }
-  }
-
-  private boolean isTooOld(int group, int node) {
-    CatalogGroup row = versions.areUsed() ? view.catalog().group(group) : null;
-    boolean isTooOld = row != null && versions.isTooOld(node, row);
-    isIncomplete |= isTooOld; // No change of the catalog tells when the node has a new release.
-    return isTooOld;
   }
 
   private boolean canChange(CatalogGroup group) {

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PreferenceWatch {
   private final ClusterView view;
-  private final long leaseNanos;
   private final Consumer<MasterPreferences> balancer;
 
   private MasterPreferences told = MasterPreferences.NONE;
@@ -40,9 +39,8 @@ public final class PreferenceWatch {
   private long goalSetAt;
   private @Nullable CatalogState toldState;
 
-  public PreferenceWatch(ClusterView view, long leaseNanos, Consumer<MasterPreferences> balancer) {
+  public PreferenceWatch(ClusterView view, Consumer<MasterPreferences> balancer) {
     this.view = view;
-    this.leaseNanos = leaseNanos;
     this.balancer = balancer;
     this.outdated =
         view.subscribe("preferences")
@@ -65,7 +63,7 @@ public final class PreferenceWatch {
       goalSetAt = now;
     }
     // With an old copy, this node would hand groups back to a zone that is no longer preferred.
-    boolean isCurrent = now - goalSetAt < leaseNanos;
+    boolean isCurrent = now - goalSetAt < view.leaseNanos();
     if (changes != toldChanges || isCurrent != told.isCurrent()) {
       toldChanges = changes;
       CatalogState state = view.catalog();

@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.managed.moves;
 
 import com.google.common.collect.Sets;
-import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
@@ -52,11 +51,13 @@ public final class RescueWatch {
         goalSetAt = now;
       }
       boolean learnsOldValues =
-          position.learnedUpTo() > learnedUpTo && now - goalSetAt > leaseNanos;
+          position.learnedUpTo() > learnedUpTo && now - goalSetAt > view.leaseNanos();
       learnedUpTo = Math.max(learnedUpTo, position.learnedUpTo());
-      if (progress.advance(position, now, moveTimeoutNanos)) {
+      if (progress.advance(position, now, view.options().moveTimeout().toNanos())) {
         gainedAt = now;
-      } else if (learnsOldValues && slowedFrom == null && now - gainedAt >= drainTimeoutNanos) {
+      } else if (learnsOldValues
+          && slowedFrom == null
+          && now - gainedAt >= view.options().drainTimeout().toNanos()) {
         slowedFrom = position;
       }
     }
@@ -70,22 +71,14 @@ public final class RescueWatch {
   }
 
   private final ClusterView view;
-  private final long moveTimeoutNanos;
-  private final long drainTimeoutNanos;
-  private final long leaseNanos;
   private Map<Integer, Rescue> rescues = Map.of();
   private Set<Integer> held = Set.of();
   private int dependents;
 
-  /** Begins to watch. */
-  public RescueWatch(ClusterView view, NodeOptions options) {
+  public RescueWatch(ClusterView view) {
     this.view = view;
-    this.moveTimeoutNanos = options.managed().orElseThrow().moveTimeout().toNanos();
-    this.drainTimeoutNanos = options.managed().orElseThrow().drainTimeout().toNanos();
-    this.leaseNanos = options.lease().toNanos();
   }
 
-  /** Looks at all groups. */
   public void update(long now) {
     CatalogState state = view.catalog();
     Map<Integer, Rescue> present = new HashMap<>();

@@ -4,9 +4,8 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
-import io.github.skywalker.api.Health;
 import io.github.skywalker.machine.MachineVersions;
-import io.github.skywalker.paxos.controllers.health.PeerGroups;
+import io.github.skywalker.paxos.controllers.health.Warnings;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
@@ -22,10 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +41,6 @@ public final class TypeVersions {
   private record Reached(String type, MachineVersions versions) {}
 
   private final ClusterView view;
-  private final PeerGroups peers;
 
   /** For each type on this node, the versions by machine id. Thread: any. */
   private final Map<String, Map<Integer, Integer>> own = new ConcurrentHashMap<>();
@@ -59,9 +54,8 @@ public final class TypeVersions {
 
   private volatile boolean hasOwnVersions;
 
-  public TypeVersions(ClusterView view, PeerGroups peers) {
+  public TypeVersions(ClusterView view) {
     this.view = view;
-    this.peers = peers;
     this.reachedTally =
         view.subscribe("reached versions")
             .withProgress()
@@ -77,7 +71,7 @@ public final class TypeVersions {
 
   /** Whether any machine in the cluster is known to have a version. Thread: any. */
   boolean areUsed() {
-    return hasOwnVersions || peers.hasVersions();
+    return hasOwnVersions || view.peers().hasVersions();
   }
 
   /** Notes the versions of a replica that this node has opened. Thread: any. */
@@ -141,7 +135,7 @@ public final class TypeVersions {
     if (!areUsed()) {
       return;
     }
-    others.keySet().removeIf(place -> place.boot != peers.bootOf(place.node));
+    others.keySet().removeIf(place -> place.boot != view.peers().bootOf(place.node));
     for (CatalogGroup row : view.catalog().groups()) {
       MachineVersions needed = neededBy(row);
       for (int node : Iterables.concat(row.getMembersList(), List.of(row.getMove().getTo()))) {
@@ -161,7 +155,7 @@ public final class TypeVersions {
   }
 
   private Place place(int node, CatalogGroup row) {
-    return new Place(node, peers.bootOf(node), row.getType());
+    return new Place(node, view.peers().bootOf(node), row.getType());
   }
 
   /**
@@ -190,25 +184,18 @@ public final class TypeVersions {
     return known.entrySet().stream().anyMatch(each -> each.getValue() < needed.get(each.getKey()));
   }
 
-  /** Returns the groups that this node is too old for, by type. Thread: any. */
-  public List<Health.Problem> warnings() {
-    if (!areUsed()) {
-      return List.of();
+  /** Adds the groups that this node is too old for. Thread: any. */
+  public void addWarnings(Warnings found) {
+    if (areUsed()) {
+      view.catalog()
+          .rowsOf(tooNew.nextRound())
+          .forEach(row ->
+              found.add(
+                  String.format(
+                      "this node cannot take the group, because its machine of the type \"%s\" is"
+                          + " too old. Start the node with the newest release",
+                      row.getType()),
+                  row.getId()));
     }
-    SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
-    for (int id : tooNew.nextRound()) {
-      CatalogGroup row = view.catalog().group(id);
-      if (row != null) {
-        found.computeIfAbsent(row.getType(), type -> new TreeSet<>()).add(row.getId());
-      }
-    }
-    return found.entrySet().stream()
-        .map(each ->
-            Health.Problem.of(
-                each.getValue(),
-                "this node cannot take the group, because its machine of the type \""
-                    + each.getKey()
-                    + "\" is too old. Start the node with the newest release"))
-        .toList();
   }
 }

@@ -30,25 +30,17 @@ final class Balance {
   /** Smaller groups are not moved for the shares: that would only make the numbers uneven. */
   private static final double LEAST_SHARE = 1e-5;
 
-  /** The plan that the moves are added to. */
-  interface Moves {
-    /** Whether a node may become a member of a group, apart from zones and room. */
-    boolean mayGet(Spot spot, Spread spread);
-
-    void move(Spread spread, Spot from, Spot to);
-  }
-
   private record Route(Spot from, Spot to) {}
 
   private final Collection<Spot> spots;
   private final List<Spot> targets;
-  private final Moves moves;
+  private final Placement moves;
   private final int maxMovesPerNode;
 
   /** Whether no disk has more room than the others, as on one shared volume. */
   private final boolean isEquallyFull;
 
-  Balance(Collection<Spot> spots, Moves moves, int maxMovesPerNode) {
+  Balance(Collection<Spot> spots, Placement moves, int maxMovesPerNode) {
     this.spots = spots;
     this.targets = spots.stream().filter(spot -> spot.site.takesReplicas()).toList();
     this.moves = moves;

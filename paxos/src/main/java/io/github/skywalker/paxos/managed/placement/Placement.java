@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Decides where replicas belong: in different zones first, then as {@link Balance} finds best. A
  * pure function of the nodes and the groups. Rules G4, G13, G17, G25, N6, W6, W7.
  */
-public final class Placement implements Balance.Moves {
+public final class Placement {
 
   /**
    * A node.
@@ -65,6 +65,11 @@ public final class Placement implements Balance.Moves {
           node.getDeparture());
     }
 
+    private static Site unknown(int id) {
+      return new Site(
+          id, "", false, true, 0, false, true, null, false, CatalogNode.Departure.STAYS);
+    }
+
     /** Whether a node is neither drained, lost nor retired, and does not drain itself. */
     public static boolean stays(CatalogNode node) {
       return node.getState() == CatalogNode.State.ACTIVE
@@ -94,17 +99,9 @@ public final class Placement implements Balance.Moves {
 
     /** Returns a value that is equal for all reports of the disk. */
     public Site withoutFigures() {
+      DiskUse any = disk == null ? null : DiskUse.getDefaultInstance();
       return new Site(
-          id,
-          zone,
-          isUp,
-          isLeaving,
-          successor,
-          isActive,
-          hasSpace,
-          disk == null ? null : DiskUse.getDefaultInstance(),
-          isWitness,
-          departure);
+          id, zone, isUp, isLeaving, successor, isActive, hasSpace, any, isWitness, departure);
     }
 
     public boolean takesReplicas() {
@@ -120,6 +117,11 @@ public final class Placement implements Balance.Moves {
     /** The condition of a full replica on a running node. By default, each voter is intact. */
     default StateCondition condition(int node, int group) {
       return votes(node, group) ? StateCondition.INTACT : StateCondition.UNKNOWN;
+    }
+
+    /** Whether a node is too old for a group, or its replica must be avoided. Rules G27, U6. */
+    default boolean isUnfit(int node, int group) {
+      return false;
     }
   }
 
@@ -242,21 +244,7 @@ public final class Placement implements Balance.Moves {
 
   private Spot spot(int node) {
     // An operator may have added a node to a group that has not joined the cluster.
-    return spots.computeIfAbsent(
-        node,
-        id ->
-            new Spot(
-                new Site(
-                    id,
-                    "",
-                    false,
-                    true,
-                    0,
-                    false,
-                    true,
-                    null,
-                    false,
-                    CatalogNode.Departure.STAYS)));
+    return spots.computeIfAbsent(node, id -> new Spot(Site.unknown(id)));
   }
 
   private Spread add(CatalogGroup group, Votes votes) {
@@ -305,8 +293,7 @@ public final class Placement implements Balance.Moves {
    * Starts a move if its nodes may take part in another one. Otherwise only its effect counts, so
    * that no other move is started for the same purpose.
    */
-  @Override
-  public void move(Spread spread, @Nullable Spot from, @Nullable Spot to) {
+  void move(Spread spread, @Nullable Spot from, @Nullable Spot to) {
     move(spread, from, to, 0);
   }
 
@@ -399,7 +386,7 @@ public final class Placement implements Balance.Moves {
     }
     List<Spot> leaving = mostDispensableFirst(spread).filter(spread::leaves).toList();
     leaving.stream()
-        .filter(member -> spread.allows(List.of(member), List.of()))
+        .filter(member -> spread.mayLose(member))
         .findFirst()
         .or(() -> surplusWitness(spread, leaving))
         .ifPresent(member -> move(spread, member, null));
@@ -408,16 +395,15 @@ public final class Placement implements Balance.Moves {
   /** Returns a witness that must go first, because the smaller group has no place for it. */
   private static Optional<Spot> surplusWitness(Spread spread, List<Spot> leaving) {
     return spread.witnesses().stream()
-        .filter(witness -> !leaving.contains(witness) && spread.allows(List.of(witness), List.of()))
-        .filter(witness ->
-            leaving.stream().anyMatch(member -> spread.allows(List.of(member, witness), List.of())))
+        .filter(witness -> !leaving.contains(witness) && spread.mayLose(witness))
+        .filter(witness -> leaving.stream().anyMatch(member -> spread.mayLose(member, witness)))
         .findFirst();
   }
 
   /** If no member may go, one that leaves is replaced first. */
   private void removeOne(Spread spread) {
     mostDispensableFirst(spread)
-        .filter(member -> spread.allows(List.of(member), List.of()))
+        .filter(member -> spread.mayLose(member))
         .findFirst()
         .ifPresentOrElse(
             member -> move(spread, member, null), () -> repair(spread, spread.members.size()));
@@ -427,9 +413,7 @@ public final class Placement implements Balance.Moves {
   private static List<Spot> dispensablePair(Spread spread) {
     return mostDispensableFirst(spread)
         .flatMap(first ->
-            mostDispensableFirst(
-                    spread.with(spread.members.stream().filter(other -> !other.equals(first))))
-                .map(second -> List.of(first, second)))
+            mostDispensableFirst(spread.without(first)).map(second -> List.of(first, second)))
         .filter(pair -> spread.allows(pair, List.of()))
         .findFirst()
         .orElse(List.of());
@@ -459,18 +443,13 @@ public final class Placement implements Balance.Moves {
 
   /** Returns a full node that serves a group as well as one of its witnesses; null if none does. */
   private @Nullable Spot fullTarget(Spread spread, Spot witness) {
+    Predicate<Spot> isFull = spot -> !spot.site.isWitness;
     if (spread.witnesses().size() > WitnessBounds.most(spread.members.size())) {
-      return target(spread, witness, spot -> !spot.site.isWitness);
+      return target(spread, witness, isFull);
     }
-    return spread.group.hasPin()
-        ? null
-        : target(
-            spread,
-            witness,
-            spot ->
-                !spot.site.isWitness
-                    && spread.keepsZones(witness, spot)
-                    && spot.disk.hasAmpleRoomFor(spread.size()));
+    Predicate<Spot> isAsGood =
+        spot -> spread.keepsZones(witness, spot) && spot.disk.hasAmpleRoomFor(spread.size());
+    return spread.group.hasPin() ? null : target(spread, witness, isFull.and(isAsGood));
   }
 
   /** Plans the move of a member to a zone with fewer members. Returns whether there is one. */
@@ -507,13 +486,9 @@ public final class Placement implements Balance.Moves {
       move(spread, null, first);
       return;
     }
-    Spread larger = spread.with(Stream.concat(spread.members.stream(), Stream.of(first)));
+    Spread larger = spread.with(first);
     Spot second = target(larger, first, spot -> larger.allows(List.of(), List.of(spot)));
-    if (second != null
-        && (!spread.survivesAnyZone()
-            || larger
-                .with(Stream.concat(larger.members.stream(), Stream.of(second)))
-                .survivesAnyZone())) {
+    if (second != null && (!spread.survivesAnyZone() || larger.with(second).survivesAnyZone())) {
       move(spread, null, first, second.site.id);
     }
   }
@@ -603,10 +578,11 @@ public final class Placement implements Balance.Moves {
         && spread.in(to.site.zone) > spread.in(from.site.zone);
   }
 
-  @Override
-  public boolean mayGet(Spot spot, Spread spread) {
+  /** Whether a node may become a member of a group, apart from zones and room. */
+  boolean mayGet(Spot spot, Spread spread) {
     return !spread.members.contains(spot)
         && !spread.group.getFailedList().contains(spot.site.id)
-        && !setbacks.avoids(spread.group.getId(), spot.site.id);
+        && !setbacks.avoids(spread.group.getId(), spot.site.id)
+        && !spread.votes.isUnfit(spot.site.id, spread.group.getId());
   }
 }

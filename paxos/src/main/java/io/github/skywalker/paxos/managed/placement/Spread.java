@@ -9,6 +9,7 @@ import io.github.skywalker.proto.GroupSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** A group and the nodes of its members, during one plan of {@link Placement}. */
@@ -25,19 +26,22 @@ final class Spread {
   /** The urgency of its moves. No group moves without the catalog, so that is always urgent. */
   final Danger danger;
 
-  private final Placement.Votes votes;
+  final Placement.Votes votes;
   private final List<Copy> copies;
 
   /** Whether all members vote, and all their states are intact. */
   private final boolean isWhole;
 
   Spread(CatalogGroup group, List<Spot> members, Placement.Votes votes) {
+    this(group, members, votes, spot -> votes.votes(spot.site.id(), group.getId()));
+  }
+
+  private Spread(
+      CatalogGroup group, List<Spot> members, Placement.Votes votes, Predicate<Spot> isVoting) {
     this.group = group;
     this.members = members;
     this.silent =
-        members.stream()
-            .filter(member -> !member.site.isUp() || !votes.votes(member.site.id(), group.getId()))
-            .toList();
+        members.stream().filter(each -> !each.site.isUp() || !isVoting.test(each)).toList();
     this.votes = votes;
     this.copies = members.stream().map(this::copyOn).toList();
     IntPredicate drains =
@@ -78,22 +82,17 @@ final class Spread {
             .anyMatch(each -> each.isInDispute() || each == StateCondition.OVERRULED);
   }
 
-  /** Returns the group with other members. */
-  Spread with(Stream<Spot> others) {
-    return new Spread(
-        group,
-        others.toList(),
-        new Placement.Votes() {
-          @Override
-          public boolean votes(int node, int id) {
-            return silent.stream().noneMatch(each -> each.site.id() == node);
-          }
+  /** Returns the group with a further member, which counts as voting if it is up. */
+  Spread with(Spot added) {
+    return with(Stream.concat(members.stream(), Stream.of(added)));
+  }
 
-          @Override
-          public StateCondition condition(int node, int id) {
-            return votes.condition(node, id);
-          }
-        });
+  Spread without(Spot member) {
+    return with(members.stream().filter(other -> !other.equals(member)));
+  }
+
+  private Spread with(Stream<Spot> others) {
+    return new Spread(group, others.toList(), votes, spot -> !silent.contains(spot));
   }
 
   List<Spot> witnesses() {
@@ -108,6 +107,10 @@ final class Spread {
     return WitnessBounds.allow(
             members, after, spot -> spot.site.isWitness(), spot -> !silent.contains(spot))
         && canSpare(removed, added);
+  }
+
+  boolean mayLose(Spot... removed) {
+    return allows(List.of(removed), List.of());
   }
 
   /** Whether the {@link Remainder} of a change of the members is sufficient. */

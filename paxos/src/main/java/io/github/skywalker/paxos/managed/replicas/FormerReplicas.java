@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.managed.replicas;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.HostedGroups;
 import io.github.skywalker.paxos.managed.catalog.Lineage;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
@@ -25,8 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Thread: management loop.
  */
 final class FormerReplicas {
-  private final int self;
-  private final boolean isWitness;
+  private final ClusterView view;
   private final HostedGroups groups;
   private final Tasks tasks;
   private final CatalogAccess catalog;
@@ -34,10 +34,8 @@ final class FormerReplicas {
   /** The replicas that are closed, and that the catalog lists if they are usable. Thread: any. */
   private final Set<Integer> settled = ConcurrentHashMap.newKeySet();
 
-  FormerReplicas(
-      int self, boolean isWitness, HostedGroups groups, Tasks tasks, CatalogAccess catalog) {
-    this.self = self;
-    this.isWitness = isWitness;
+  FormerReplicas(ClusterView view, HostedGroups groups, Tasks tasks, CatalogAccess catalog) {
+    this.view = view;
     this.groups = groups;
     this.tasks = tasks;
     this.catalog = catalog;
@@ -53,7 +51,7 @@ final class FormerReplicas {
     }
     boolean isListed =
         recovery.getKeptList().stream()
-            .anyMatch(kept -> kept.getGroup() == id && kept.getNode() == self);
+            .anyMatch(kept -> kept.getGroup() == id && kept.getNode() == view.self());
     tasks.run(
         id,
         "Keeping the replica for the recovery",
@@ -61,12 +59,14 @@ final class FormerReplicas {
             groups
                 .close(id)
                 .thenCompose(closed ->
-                    isListed || isWitness ? CompletableFuture.completedFuture(null) : offer(id))
+                    isListed || view.resources().options().witness()
+                        ? CompletableFuture.completedFuture(null)
+                        : offer(id))
                 .thenRun(() -> settled.add(id)));
   }
 
   private CompletableFuture<Void> offer(int id) {
-    KeptReplica.Builder kept = KeptReplica.newBuilder().setGroup(id).setNode(self);
+    KeptReplica.Builder kept = KeptReplica.newBuilder().setGroup(id).setNode(view.self());
     return groups
         .copyableUpTo(id)
         .thenCompose(upTo ->

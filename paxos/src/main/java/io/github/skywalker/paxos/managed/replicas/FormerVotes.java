@@ -5,14 +5,13 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.HostedGroups;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.paxos.runtime.Inquiries;
-import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.LoggedVotes;
 import io.github.skywalker.proto.Survey;
 import io.github.skywalker.proto.SurveyAnswer;
 import io.github.skywalker.proto.VotesWanted;
-import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -32,21 +31,18 @@ public final class FormerVotes {
   /** The time for one piece, in leases. */
   private static final int PATIENCE_LEASES = 5;
 
-  private final RunLoop loop;
   private final Network network;
   private final ClusterView view;
   private final HostedGroups groups;
   private final Inquiries<LoggedVotes> inquiries;
   private final Inquiries.Timing timing;
 
-  public FormerVotes(
-      NodeResources resources, Network network, ClusterView view, HostedGroups groups) {
-    long leaseNanos = resources.options().lease().toNanos();
-    this.loop = resources.loops().ofManagement();
+  public FormerVotes(Network network, ClusterView view, HostedGroups groups) {
+    long leaseNanos = view.leaseNanos();
     this.network = network;
     this.view = view;
     this.groups = groups;
-    this.inquiries = new Inquiries<>(loop, resources.clock(), resources.storage().boot());
+    this.inquiries = new Inquiries<>(view.loop(), view::now, view.resources().storage().boot());
     this.timing = Inquiries.Timing.repeated(PATIENCE_LEASES * leaseNanos, leaseNanos / 4);
   }
 
@@ -57,12 +53,11 @@ public final class FormerVotes {
       if (node != view.self()) {
         VotesWanted.Builder wanted = VotesWanted.newBuilder().setGroup(group).setAfter(after);
         CompletableFuture<List<LoggedVotes>> done = new CompletableFuture<>();
-        loop.execute(() -> ask(node, wanted, new ArrayList<>(), done));
+        view.loop().execute(() -> ask(node, wanted, new ArrayList<>(), done));
         all.add(done);
       }
     }
-    return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-        .thenApply(nothing -> all.stream().map(CompletableFuture::join).toList());
+    return Completions.results(all.stream());
   }
 
   private void ask(
@@ -96,7 +91,7 @@ public final class FormerVotes {
             pieces.add(piece);
             ask(
                 node,
-                wanted.setAfter(piece.getRecords(piece.getRecordsCount() - 1).getInstance()),
+                wanted.setAfter(piece.getRecordsList().getLast().getInstance()),
                 pieces,
                 done);
           }

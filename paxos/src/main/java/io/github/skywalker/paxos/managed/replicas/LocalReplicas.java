@@ -16,15 +16,14 @@ import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.HostedGroups;
 import io.github.skywalker.paxos.managed.catalog.Lineage;
-import io.github.skywalker.paxos.managed.catalog.Members;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.managed.moves.Mover;
 import io.github.skywalker.paxos.managed.moves.TypeVersions;
 import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.life.Remainder;
 import io.github.skywalker.paxos.runtime.MachineLife;
-import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
@@ -35,7 +34,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -52,9 +50,7 @@ import java.util.stream.Stream;
  */
 public final class LocalReplicas {
 
-  private final NodeResources resources;
   private final NodeOptions options;
-  private final SortedMap<String, GroupType> types;
 
   private final ClusterView view;
   private final HostedGroups groups;
@@ -68,7 +64,10 @@ public final class LocalReplicas {
   private final OpenFailures failures;
   private final FormerVotes votes;
   private final CatalogAccess catalog;
+
+  /** Adds the listeners of the managed layer to the options of a group. */
   private final Consumer<GroupOptions.Builder> listen;
+
   private final Supplier<Boolean> isOnOneComputer;
 
   /**
@@ -88,13 +87,7 @@ public final class LocalReplicas {
    */
   private final Set<Integer> followed = ConcurrentHashMap.newKeySet();
 
-  /**
-   * Creates the replicas of a node.
-   *
-   * @param listen adds the listeners of the managed layer to the options of a group
-   */
   public LocalReplicas(
-      NodeResources resources,
       ClusterView view,
       HostedGroups groups,
       Tasks tasks,
@@ -104,9 +97,7 @@ public final class LocalReplicas {
       OpenFailures failures,
       FormerVotes votes,
       Consumer<GroupOptions.Builder> listen) {
-    this.resources = resources;
-    this.options = resources.options();
-    this.types = options.managed().orElseThrow().groupTypes();
+    this.options = view.resources().options();
 
     this.view = view;
     this.groups = groups;
@@ -116,12 +107,12 @@ public final class LocalReplicas {
     this.versions = versions;
     this.failures = failures;
     this.votes = votes;
-    this.mover = new Mover(options, view, tasks, catalog);
-    this.former = new FormerReplicas(resources.nodeId(), options.witness(), groups, tasks, catalog);
+    this.mover = new Mover(view, tasks, catalog);
+    this.former = new FormerReplicas(view, groups, tasks, catalog);
     this.listen = listen;
     this.isOnOneComputer = Suppliers.memoize(options::isOnOneComputer);
-    this.unchecked = new TreeSet<>(resources.storage().log().groups());
-    this.deleted = new DeletedGroups(resources, tasks);
+    this.unchecked = new TreeSet<>(view.resources().storage().log().groups());
+    this.deleted = new DeletedGroups(view.resources(), tasks);
     unchecked.removeIf(deleted::isForgotten);
     this.unsettled = view.subscribe("replicas").withoutPeers().list(this::isUnsettled);
     groups.present().forEach(unsettled::changed);
@@ -201,8 +192,8 @@ public final class LocalReplicas {
     CatalogGroup row = state.group(id);
     Group group = view.local(id);
     if (opening.contains(id)) {
-      return false; // Thousands can wait for their turn. The end of the opening lists the group
-      // again.
+      // Thousands can wait for their turn. The end of the opening lists the group again.
+      return false;
     } else if (tasks.isBusy(id)) {
       return true;
     } else if (row == null) {
@@ -373,8 +364,8 @@ public final class LocalReplicas {
   private GroupType typeOf(CatalogGroup row) throws IOException {
     GroupType type =
         options.witness()
-            ? group -> WitnessGroup.configure(group, resources)
-            : types.get(row.getType());
+            ? group -> WitnessGroup.configure(group, view.resources())
+            : view.options().groupTypes().get(row.getType());
     if (type == null) {
       throw new IOException(
           "this node lacks the type \""
@@ -475,7 +466,7 @@ public final class LocalReplicas {
    */
   private boolean mayReplaceGroup() {
     return view.catalog().removals() > 0
-        || options.managed().orElseThrow().maxClients() > 0
+        || view.options().maxClients() > 0
         || !isOnOneComputer.get();
   }
 

@@ -129,8 +129,8 @@ public final class OpenFailures {
   /** Whether this node is a member of a group of a type, and runs the machines of that group. */
   private boolean worksHere(String type) {
     CatalogState state = view.catalog();
-    return state.own().stream()
-        .flatMap(id -> Stream.ofNullable(state.group(id)))
+    return state
+        .rowsOf(state.own())
         .filter(row -> row.getType().equals(type) && row.getMembersList().contains(view.self()))
         .map(row -> view.local(row.getId()))
         .anyMatch(group -> group != null && group.life().view().stopReason() == null);

@@ -5,25 +5,23 @@ import static io.github.skywalker.util.PrintableCopy.printable;
 import com.google.common.collect.Sets;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupType;
-import io.github.skywalker.api.Health;
+import io.github.skywalker.paxos.controllers.health.Warnings;
 import io.github.skywalker.paxos.group.copy.SetAside;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.HostedGroups;
 import io.github.skywalker.paxos.protocol.life.Decision;
-import io.github.skywalker.paxos.runtime.Loops;
-import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.proto.KeptReplica;
 import io.github.skywalker.util.Invariant;
-import io.github.skywalker.util.Labels;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Collections;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,11 +37,7 @@ public final class ReplicaRemoval {
 
   private static final Logger log = LoggerFactory.getLogger(ReplicaRemoval.class);
 
-  private final int self;
-  private final Labels labels;
-  private final Loops loops;
-  private final long leaseNanos;
-  private final SortedMap<String, GroupType> types;
+  private final ClusterView view;
   private final HostedGroups groups;
   private final SetAside setAside;
 
@@ -55,19 +49,15 @@ public final class ReplicaRemoval {
 
   private @Nullable Long listedAt;
 
-  public ReplicaRemoval(NodeResources resources, HostedGroups groups) {
-    this.self = resources.nodeId();
-    this.labels = resources.labels();
-    this.loops = resources.loops();
-    this.leaseNanos = resources.options().lease().toNanos();
-    this.types = resources.options().managed().orElseThrow().groupTypes();
+  public ReplicaRemoval(ClusterView view, HostedGroups groups) {
+    this.view = view;
     this.groups = groups;
-    this.setAside = new SetAside(resources);
+    this.setAside = new SetAside(view.resources());
   }
 
   /** Returns the groups whose directories an operator has deleted since the last call. */
   Set<Integer> findReleased(long now) throws IOException {
-    if (listedAt != null && (kept.isEmpty() || now - listedAt < leaseNanos)) {
+    if (listedAt != null && (kept.isEmpty() || now - listedAt < view.leaseNanos())) {
       return Set.of();
     }
     Set<Integer> released = new TreeSet<>(kept);
@@ -89,20 +79,15 @@ public final class ReplicaRemoval {
     return kept.contains(group);
   }
 
-  /**
-   * Returns the warning about the replicas that are set aside; empty if there are none. Thread:
-   * any.
-   */
-  public Optional<Health.Problem> warning() {
-    SortedSet<Integer> ids = new TreeSet<>(kept);
-    return ids.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            Health.Problem.of(
-                ids,
-                "a replica that has failed, or is newer than its recovered group, is set aside in "
-                    + setAside.directory()
-                    + ". Inspect the directory with the id of the group, and then delete it"));
+  /** Adds the replicas that are set aside. Thread: any. */
+  public void addWarnings(Warnings found) {
+    kept.forEach(group ->
+        found.add(
+            String.format(
+                "a replica that has failed, or is newer than its recovered group, is set aside in"
+                    + " %s. Inspect the directory with the id of the group, and then delete it",
+                setAside.directory()),
+            group));
   }
 
   /**
@@ -111,7 +96,7 @@ public final class ReplicaRemoval {
    * @param copied the replica that a recovery of the group has copied; null if there is none
    */
   CompletableFuture<Void> delete(int group, @Nullable KeptReplica copied) {
-    if (copied == null || copied.getNode() == self) {
+    if (copied == null || copied.getNode() == view.self()) {
       return delete(group);
     }
     return groups
@@ -121,10 +106,10 @@ public final class ReplicaRemoval {
             last > copied.getUpTo()
                 ? setAside(
                     group,
-                    "it has instances up to "
-                        + last
-                        + ", and the recovery is known to have copied only "
-                        + copied.getUpTo())
+                    String.format(
+                        "it has instances up to %s, and the recovery is known to have copied only"
+                            + " %s",
+                        last, copied.getUpTo()))
                 : delete(group));
   }
 
@@ -143,23 +128,20 @@ public final class ReplicaRemoval {
 
   /** Copies a replica into a directory of its own, and then removes it from the log. */
   CompletableFuture<Void> setAside(int group, String why) {
+    Executor files = view.resources().loops().ofCheckpoints(group);
     return groups
         .close(group)
-        .thenRunAsync(() -> write(group, why), loops.ofCheckpoints(group))
+        .thenCompose(closed -> Completions.run(files, () -> write(group, why)))
         .thenCompose(written -> delete(group));
   }
 
-  private void write(int group, String why) {
-    try {
-      setAside.write(group);
-      kept.addAll(setAside.groups());
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    }
+  private void write(int group, String why) throws IOException {
+    setAside.write(group);
+    kept.addAll(setAside.groups());
     if (keeps(group)) {
       log.warn(
           "Group {}: the replica is set aside in {}, because {}.",
-          labels.ofGroup(group),
+          view.labels().ofGroup(group),
           setAside.directory(),
           why);
     }
@@ -167,7 +149,8 @@ public final class ReplicaRemoval {
 
   /** Lets the types delete the files of a group that has no replica here. */
   CompletableFuture<Void> cleanUp(int group) {
-    return CompletableFuture.runAsync(() -> tellTypes(group), loops.ofOpening(group));
+    return CompletableFuture.runAsync(
+        () -> tellTypes(group), view.resources().loops().ofOpening(group));
   }
 
   /**
@@ -179,17 +162,17 @@ public final class ReplicaRemoval {
       return;
     }
     uncleaned.remove(group);
-    types.forEach((name, type) -> {
+    for (Map.Entry<String, GroupType> type : view.options().groupTypes().entrySet()) {
       try {
-        type.removed(group);
+        type.getValue().removed(group);
       } catch (Exception failed) {
         uncleaned.add(group);
         log.error(
             "Group {}: the type {} has failed to clean up after the removal.",
-            labels.ofGroup(group),
-            name,
+            view.labels().ofGroup(group),
+            type.getKey(),
             printable(failed));
       }
-    });
+    }
   }
 }

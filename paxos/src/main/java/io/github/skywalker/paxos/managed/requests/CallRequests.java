@@ -53,7 +53,6 @@ final class CallRequests {
   private final QueryTurns turns;
 
   CallRequests(
-      NodeResources resources,
       ClusterView view,
       NearestReplicas nearest,
       FeedRequests feeds,
@@ -61,6 +60,7 @@ final class CallRequests {
       ResultSender sender,
       OpenAttempts attempts,
       NewGroups newGroups) {
+    NodeResources resources = view.resources();
     this.self = MessageCodec.write(resources.options().self());
     this.view = view;
     this.nearest = nearest;
@@ -68,9 +68,7 @@ final class CallRequests {
     this.targets = targets;
     this.sender = sender;
     this.attempts = attempts;
-    this.creations =
-        new ClientCreations(
-            resources.options().managed().orElseThrow().clientsMayCreate(), view, newGroups);
+    this.creations = new ClientCreations(view, newGroups);
     this.results = resources.storage().results();
     this.turns = new QueryTurns(results, resources.options().maxResultBytes(), attempts);
   }
@@ -196,10 +194,9 @@ final class CallRequests {
           Replies.refusal(
               request.message(),
               Status.TOO_LARGE,
-              "an answer has at most "
-                  + sender.maxOutputBytes()
-                  + " bytes (half of NodeOptions.maxFrameBytes); got "
-                  + length));
+              String.format(
+                  "an answer has at most %s bytes (half of NodeOptions.maxFrameBytes); got %s",
+                  sender.maxOutputBytes(), length)));
     }
     if (answer instanceof HeldBytes held) {
       held.release();

@@ -15,11 +15,10 @@ import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CreateGroup;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Purpose;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Creates groups for clients, on a member of the catalog. Thread: any. */
-record ClientCreations(Map<String, Integer> limits, ClusterView view, NewGroups newGroups) {
+record ClientCreations(ClusterView view, NewGroups newGroups) {
 
   /**
    * Returns the encoded id of the group.
@@ -33,7 +32,7 @@ record ClientCreations(Map<String, Integer> limits, ClusterView view, NewGroups 
     if (asked.getPurpose() == Purpose.UNRECOGNIZED) {
       throw new IllegalArgumentException("the kind of the group is unknown. Upgrade the nodes");
     }
-    Integer limit = limits.get(type);
+    Integer limit = view.options().clientsMayCreate().get(type);
     if (limit == null) {
       throw new IllegalArgumentException(
           "node "

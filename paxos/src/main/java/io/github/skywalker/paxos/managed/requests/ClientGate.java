@@ -21,7 +21,6 @@ import io.github.skywalker.proto.Purpose;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -47,9 +46,8 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
       throws InvalidProtocolBufferException {
     return switch (request.getKind()) {
       case OPEN, PROPOSE, PROPOSE_IN_VERSION, PROPOSE_RUN, CANCEL ->
-          inGroup(from, request, Action.WRITE, Replies::denial);
-      case QUERY, QUERY_MACHINE, QUERY_RUN, VERSION, MASTER ->
-          inGroup(from, request, Action.READ, ClientGate::refusal);
+          inGroup(from, request, Action.WRITE);
+      case QUERY, QUERY_MACHINE, QUERY_RUN, VERSION, MASTER -> inGroup(from, request, Action.READ);
       case DESCRIBE -> checkDescription(from, request);
       case FEED_CALL -> checkCall(from, request, FeedCall.parseFrom(request.getValue()));
       case CREATE_GROUP -> checkCreation(from, request, CreateGroup.parseFrom(request.getValue()));
@@ -69,7 +67,7 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
                 request.getName().isEmpty()
                     ? row != null && rights.allow(from, action, row)
                     : rights.allow(from, action, request.getName()))
-        || inGroup(from, request, Action.READ, ClientGate::refusal);
+        || inGroup(from, request, Action.READ);
   }
 
   /** The creation of a shard creates all shards with its name. Rule G28. */
@@ -89,10 +87,9 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
   private boolean checkCall(Requester from, GroupRequest request, FeedCall call) {
     boolean isForCatalog = isForCatalog(request);
     return switch (call.getCallCase()) {
-      case QUERY -> inGroup(from, request, Action.READ, ClientGate::refusal);
-      case STATUS, REGISTER, COMMIT ->
-          inGroup(from, request, Action.SUBSCRIBE, ClientGate::refusal);
-      case REMOVE, TRIM -> inGroup(from, request, Action.MANAGE_FEED, ClientGate::refusal);
+      case QUERY -> inGroup(from, request, Action.READ);
+      case STATUS, REGISTER, COMMIT -> inGroup(from, request, Action.SUBSCRIBE);
+      case REMOVE, TRIM -> inGroup(from, request, Action.MANAGE_FEED);
       case LIST -> isForCatalog || refuseKind(from, request); // FeedRequests omits other groups.
       case CONSUMER ->
           isForCatalog ? checkChange(from, request, call.getConsumer()) : refuseKind(from, request);
@@ -127,11 +124,7 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
   }
 
   /** Checks the group to which a request is addressed. A name needs no group. */
-  private boolean inGroup(
-      Requester from,
-      GroupRequest request,
-      Action action,
-      BiFunction<GroupRequest, String, GroupReply> refusal) {
+  private boolean inGroup(Requester from, GroupRequest request, Action action) {
     boolean isAllowed;
     if (request.getName().isEmpty()) {
       CatalogGroup row = view.catalog().group(request.getGroup());
@@ -144,12 +137,12 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
     } else {
       isAllowed = rights.allow(from, action, request.getName());
     }
-    return isAllowed
-        || refuse(
-            from,
-            refusal.apply(
-                request,
-                ClientRights.refusal(from, action, request.getName(), request.getGroup())));
+    if (isAllowed) {
+      return true;
+    }
+    String why = ClientRights.refusal(from, action, request.getName(), request.getGroup());
+    return refuse(
+        from, action == Action.WRITE ? Replies.denial(request, why) : refusal(request, why));
   }
 
   private boolean inName(Requester from, GroupRequest request, Action action, String name) {
@@ -165,13 +158,9 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
     String deletedName = state.consumers().nameOfDeleted(id);
     if (row == null && deletedName == null) {
       // A call about a deleted group without consumers has no effect.
+      String why = "node " + view.selfLabel() + " does not know the group " + id;
       return isDeleted
-          || refuse(
-              from,
-              Replies.to(request, GroupReply.Kind.RETRY)
-                  .setDetail(
-                      String.format("node %s does not know the group %s", view.selfLabel(), id))
-                  .build());
+          || refuse(from, Replies.to(request, GroupReply.Kind.RETRY).setDetail(why).build());
     }
     return (row == null
             ? rights.allow(from, action, Objects.requireNonNull(deletedName))

@@ -124,7 +124,7 @@ record ConsumerRequests(ClusterView view, ClientRights rights) {
   }
 
   private CompletableFuture<FeedAnswer> serveChecked(FeedCall call, CatalogGroup row, Group group) {
-    long history = consumers().historyOf(row);
+    long history = consumers().historyOf(row.getId());
     if (call.hasRegister() && call.getCheck() != FeedCall.Check.NOTHING) {
       return GroupCalls.rowOf(group, call.getRegister())
           .thenCompose(stored -> register(call, row, group, stored));
@@ -147,14 +147,13 @@ record ConsumerRequests(ClusterView view, ClientRights rights) {
   private CompletableFuture<FeedAnswer> register(
       FeedCall call, CatalogGroup row, Group group, ConsumerPosition stored) {
     String name = call.getRegister();
-    long history = consumers().historyOf(row);
+    long history = consumers().historyOf(row.getId());
+    boolean checksName = call.getCheck() == FeedCall.Check.HISTORY_AND_NAME;
     boolean hadName =
-        call.getCheck() == FeedCall.Check.HISTORY_AND_NAME
+        checksName
             && consumers().untoldTo(name).anyMatch(each -> each.getName().equals(row.getName()));
-    boolean hadShards =
-        call.getCheck() == FeedCall.Check.HISTORY_AND_NAME && !formerShards(row, name).isEmpty();
-    boolean asksForName =
-        call.getCheck() == FeedCall.Check.HISTORY_AND_NAME || call.getAsksForNamesake();
+    boolean hadShards = checksName && !formerShards(row, name).isEmpty();
+    boolean asksForName = checksName || call.getAsksForNamesake();
     boolean mayHaveHadName = asksForName && consumers().mayHaveDropped(row.getName(), name);
     if (hasOtherHistory(row, group, name, stored.getHistory())) {
       return GroupCalls.historyChanged("restored or recovered");
@@ -179,7 +178,7 @@ record ConsumerRequests(ClusterView view, ClientRights rights) {
     if (stored == 0 || stored == group.view().tokenBase()) { // The latter was a static group.
       return isInherited;
     }
-    return stored != consumers().historyOf(row);
+    return stored != consumers().historyOf(row.getId());
   }
 
   /** Returns the deleted shards with another number of which a consumer has not learned. */

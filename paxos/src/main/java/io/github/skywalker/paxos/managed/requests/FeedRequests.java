@@ -15,7 +15,6 @@ import io.github.skywalker.paxos.group.feed.WatchedGroups;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.ShardNames;
-import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.Ancestor;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
@@ -29,6 +28,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,15 +46,13 @@ public final class FeedRequests implements WatchedGroups {
   private final ClusterView view;
   private final NearestReplicas nearest;
   private final ConsumerRequests consumers;
-  private final boolean allowsClients;
 
-  public FeedRequests(NodeResources resources, ClusterView view, NearestReplicas nearest) {
+  public FeedRequests(ClusterView view, NearestReplicas nearest) {
     this.nearest = nearest;
     this.view = view;
-    this.rights = new ClientRights(resources.options().managed().orElseThrow());
+    this.rights = new ClientRights(view.options());
     this.consumers = new ConsumerRequests(view, rights);
-    this.allowsClients = resources.options().managed().orElseThrow().clientsMaySubscribe();
-    this.watches = new WatchServer(resources, this);
+    this.watches = new WatchServer(view.resources(), this);
   }
 
   /**
@@ -75,7 +73,7 @@ public final class FeedRequests implements WatchedGroups {
           .libraryBarrier(null)
           .thenApply(applied -> list(from, call.getList()).toByteArray());
     }
-    if (from.isClient() && !allowsClients) {
+    if (from.isClient() && !view.options().clientsMaySubscribe()) {
       throw new IllegalArgumentException(WatchServer.NOT_ALLOWED);
     }
     if (call.hasConsumer() && group.id() == Catalog.GROUP) {
@@ -132,14 +130,9 @@ public final class FeedRequests implements WatchedGroups {
   @Override
   public @Nullable Member nextReplica(int group) {
     CatalogState state = view.catalog();
-    CatalogGroup row = state.group(group);
-    List<Integer> others =
-        row == null
-            ? List.of()
-            : state.fullMembers(row).stream()
-                .filter(id -> id != view.self() && view.isUp(id))
-                .toList();
-    return others.stream()
+    return Stream.ofNullable(state.group(group))
+        .flatMap(known -> state.fullMembers(known).stream())
+        .filter(id -> id != view.self() && view.isUp(id))
         .min(Comparator.<Integer, Boolean>comparing(id -> id < view.self()).thenComparing(id -> id))
         .map(state::node)
         .map(CatalogNode::getMember)

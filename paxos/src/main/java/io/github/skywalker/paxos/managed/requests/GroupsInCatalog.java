@@ -8,6 +8,7 @@ import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.KnownGroups;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.proto.CatalogGroup;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /** Finds the groups of this node's proposals in its copy of the catalog. Thread: any. */
 final class GroupsInCatalog implements KnownGroups {
   private final ClusterView view;
-  private final Duration catchUpTime;
 
   /**
    * Whether the copy has caught up since the start, or has tried that. Until then, a name may still
@@ -30,14 +30,8 @@ final class GroupsInCatalog implements KnownGroups {
    */
   private volatile boolean isCutOff;
 
-  /**
-   * Creates the groups of a node that starts.
-   *
-   * @param catchUpTime limits a wait for the catalog, since groups must serve without it. Rule G10.
-   */
-  GroupsInCatalog(ClusterView view, Duration catchUpTime) {
+  GroupsInCatalog(ClusterView view) {
     this.view = view;
-    this.catchUpTime = catchUpTime;
   }
 
   @Override
@@ -78,7 +72,7 @@ final class GroupsInCatalog implements KnownGroups {
 
   @Override
   public boolean isSplit(GroupKey group) {
-    return RequestTargets.isSplit(view, group);
+    return view.catalog().isSplit(group);
   }
 
   @Override
@@ -87,16 +81,16 @@ final class GroupsInCatalog implements KnownGroups {
     return own == null ? null : own.options();
   }
 
+  /** Waits for a limited time, since groups must serve without the catalog. Rule G10. */
   @Override
   public CompletableFuture<?> catchUp() {
     Group catalog = view.local(Catalog.GROUP);
     if (catalog == null) {
-      return CompletableFuture.failedFuture(
-          new NodeException(Status.UNAVAILABLE, RequestTargets.notJoined(view)));
+      return Completions.failed(Status.UNAVAILABLE, RequestTargets.notJoined(view));
     }
     return catalog
         .reads()
-        .libraryBarrier(catchUpTime)
+        .libraryBarrier(Duration.ofNanos(2 * view.leaseNanos()))
         .handle((applied, failure) -> {
           trustsNames = true;
           if (failure != null) {

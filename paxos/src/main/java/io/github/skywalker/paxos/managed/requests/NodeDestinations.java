@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.managed.requests;
 
-import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.EncodedEnvelope;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.requests.Batcher;
@@ -74,14 +73,13 @@ final class NodeDestinations implements Destinations<Integer> {
    * @param receiver takes the replies of this node's own replicas, on the loop, and releases them
    */
   NodeDestinations(
-      NodeOptions options,
       RunLoop loop,
       Network network,
       ClusterView view,
       RequestServer server,
       Consumer<List<Reply>> receiver) {
     this.self = view.self();
-    this.maxValueBytes = options.maxFrameBytes() / 2;
+    this.maxValueBytes = view.resources().options().maxFrameBytes() / 2;
     this.loop = loop;
     this.network = network;
     this.view = view;

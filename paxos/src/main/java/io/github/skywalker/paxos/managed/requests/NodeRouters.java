@@ -14,6 +14,7 @@ import io.github.skywalker.network.requests.Watches;
 import io.github.skywalker.paxos.group.proposals.ResultCounter;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.messages.MessageCalls;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
@@ -59,7 +60,6 @@ public final class NodeRouters {
       RequestRouter<Integer> messages,
       List<RequestRouter<Integer>> all) {}
 
-  private final int self;
   private final NodeResources resources;
   private final Loops loops;
   private final Network network;
@@ -83,7 +83,6 @@ public final class NodeRouters {
       ResultCounter results) {
     NodeOptions options = resources.options();
     Clock clock = resources.clock();
-    this.self = view.self();
     this.resources = resources;
     this.loops = resources.loops();
     this.network = network;
@@ -101,7 +100,7 @@ public final class NodeRouters {
       RunLoop loop = loops.ofGroup(index);
       NodeDestinations to =
           new NodeDestinations(
-              options, loop, network, view, server, all -> received(index, self, all));
+              loop, network, view, server, all -> received(index, view.self(), all));
       long first = seed + 3L * index;
       RequestRouter<Integer> users =
           new RequestRouter<>(loop, clock, to, loops::callbacksOfGroup, bounds, first);
@@ -120,14 +119,12 @@ public final class NodeRouters {
             CATALOG_LIMITS,
             ~seed);
     ofCatalog.all.add(catalog);
-    this.groups = new GroupsInCatalog(view, options.lease().multipliedBy(2));
+    this.groups = new GroupsInCatalog(view);
     this.sender =
         new RequestSender(groups, this::usersOf, shardOf(0).loop, clock, results::refused);
     this.watches = new Watches<>(shardOf(0).loop, clock, shardOf(0).destinations, seed + 2);
-    this.relayServer =
-        new RelayServer(
-            options.managed().orElseThrow(), resources.storage().results(), view, server);
-    this.relay = new RequestRelay(resources, network, view, server, seed);
+    this.relayServer = new RelayServer(view, server);
+    this.relay = new RequestRelay(network, view, server, seed);
   }
 
   private Shard shardOf(int group) {
@@ -138,17 +135,14 @@ public final class NodeRouters {
     return shardOf(group).users;
   }
 
-  /** Returns the sender of the application's requests. */
   public RequestSender sender() {
     return sender;
   }
 
-  /** See {@link GroupsInCatalog#check}. */
   public void checkCopy(CatalogGroup catalog) {
     groups.check(catalog);
   }
 
-  /** Returns the router of the commands to the catalog. */
   public RequestRouter<Integer> ofCatalog() {
     return catalog;
   }
@@ -222,10 +216,9 @@ public final class NodeRouters {
   /** Called when this node is no longer a member of a group. */
   public void left(int group) {
     RequestRouter<Integer> router = group == Catalog.GROUP ? catalog : usersOf(group);
-    shardOf(group).loop.execute(() -> router.left(self, GroupKey.of(group)));
+    shardOf(group).loop.execute(() -> router.left(resources.nodeId(), GroupKey.of(group)));
   }
 
-  /** See {@link RequestRouter#answerRest}. */
   public void answerRest() {
     shards.forEach(shard -> shard.users.answerRest());
   }
@@ -233,9 +226,8 @@ public final class NodeRouters {
   /** Ends the waiting requests of the application and of operators, and refuses later ones. */
   public CompletableFuture<Void> close(String why) {
     sender.close(why);
-    return CompletableFuture.allOf(
+    return Completions.allOf(
         Stream.concat(shards.stream().map(Shard::users), Stream.of(catalog))
-            .map(router -> router.close(why))
-            .toArray(CompletableFuture<?>[]::new));
+            .map(router -> router.close(why)));
   }
 }

@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.managed.requests;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.network.requests.OutgoingReply;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
@@ -22,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: any.
  */
-record RelayServer(
-    ManagedOptions options, SpillStore results, ClusterView view, RequestServer server) {
+record RelayServer(ClusterView view, RequestServer server) {
 
   void received(int node, Requester peer, List<GroupRequest> requests) {
     List<GroupRequest> own = new ArrayList<>(requests.size());
@@ -51,21 +49,22 @@ record RelayServer(
       return;
     }
     RequestRelay.Way way = new RequestRelay.Way(node, relayed.getOwner());
+    SpillStore results = view.resources().storage().results();
     Requester client =
         new RelayedClient(way, relayed.getClientName(), peer, packed.getAttempt(), results);
     server.received(
         client,
         Replies.refuseTooLarge(
-            client::reply, relayed.getRequestsList(), options.maxClientValueBytes()));
+            client::reply, relayed.getRequestsList(), view.options().maxClientValueBytes()));
   }
 
   /** Returns the reason why this node would refuse a connection of the client; null for none. */
   private @Nullable String refusal(RelayedRequests relayed) {
-    if (options.maxClients() == 0) {
+    if (view.options().maxClients() == 0) {
       return "accepts no clients; set " + OptionNames.of("ManagedOptions.maxClients");
     }
     // Otherwise one node that lacks the policy would open all groups to every tenant.
-    return relayed.getNeedsPolicy() && options.clientPolicy().isEmpty()
+    return relayed.getNeedsPolicy() && view.options().clientPolicy().isEmpty()
         ? "has no policy for clients; set ManagedOptions.clientPolicy on all nodes"
         : null;
   }

@@ -10,12 +10,9 @@ import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Runs;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.requests.RelayTickets.Ticket;
-import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.RelayedRequests;
-import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.RunLoop;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -38,26 +35,22 @@ final class RequestRelay {
   private final Network network;
   private final ClusterView view;
   private final RequestServer server;
-  private final RunLoop loop;
-  private final Clock clock;
   private final ClientRights rights;
   private final int maxPartBytes;
   private final RelayTickets tickets;
   private final RelayedReplies replies;
   private final AtomicBoolean isCheckDue = new AtomicBoolean();
 
-  RequestRelay(
-      NodeResources resources, Network network, ClusterView view, RequestServer server, long seed) {
-    NodeOptions options = resources.options();
+  RequestRelay(Network network, ClusterView view, RequestServer server, long seed) {
+    NodeOptions options = view.resources().options();
     this.network = network;
     this.view = view;
     this.server = server;
-    this.loop = resources.loops().ofManagement();
-    this.clock = resources.clock();
-    this.rights = new ClientRights(options.managed().orElseThrow());
+    this.rights = new ClientRights(view.options());
     this.maxPartBytes = options.maxFrameBytes() / 2 + Batches.MAX_BYTES;
     this.tickets = new RelayTickets(Math.max(MIN_BYTES, options.maxOutgoingBytes() / SHARE), seed);
-    this.replies = new RelayedReplies(resources.storage().results(), options.maxResultBytes());
+    this.replies =
+        new RelayedReplies(view.resources().storage().results(), options.maxResultBytes());
   }
 
   /* Requests. */
@@ -110,7 +103,7 @@ final class RequestRelay {
       return;
     }
     Requester waiting = answersProbe(client, node, first) ? new Answered(client) : client;
-    Ticket ticket = tickets.open(node, waiting, part, clock.nanos());
+    Ticket ticket = tickets.open(node, waiting, part, view.now());
     if (ticket == null) {
       String why =
           "node " + view.selfLabel() + " relays too many requests (NodeOptions.maxOutgoingBytes)";
@@ -177,7 +170,7 @@ final class RequestRelay {
       refused(node, reply.getTicket(), reply.getDetail());
       return true;
     }
-    Ticket ticket = tickets.answered(node, reply, clock.nanos());
+    Ticket ticket = tickets.answered(node, reply, view.now());
     if (ticket != null) {
       replies.pass(ticket, reply);
     }
@@ -208,7 +201,7 @@ final class RequestRelay {
 
   private void checkLater() {
     if (!isCheckDue.get() && isCheckDue.compareAndSet(false, true)) {
-      loop.at(clock.nanos() + CHECK_NANOS, this::check);
+      view.after(CHECK_NANOS, this::check);
     }
   }
 
@@ -218,7 +211,7 @@ final class RequestRelay {
         .endAt(node -> !reaches(node))
         .forEach(ticket -> fail(ticket, true, notConnected(ticket.node)));
     tickets
-        .endLost(clock.nanos())
+        .endLost(view.now())
         .forEach(ticket -> fail(ticket, false, "a relayed request or its reply is lost"));
     if (!tickets.isEmpty()) {
       checkLater();

@@ -63,22 +63,18 @@ public final class RequestServer {
   private final CallRequests calls;
 
   public RequestServer(
-      NodeResources resources,
-      ClusterView view,
-      NearestReplicas nearest,
-      FeedRequests feeds,
-      NewGroups newGroups) {
+      ClusterView view, NearestReplicas nearest, FeedRequests feeds, NewGroups newGroups) {
     this.view = view;
     this.feeds = feeds;
     this.targets = new RequestTargets(view, nearest, feeds.rights);
     this.gate = new ClientGate(feeds.rights, view, targets);
+    NodeResources resources = view.resources();
     ResultSender sender =
         new ResultSender(resources.options().maxFrameBytes() / 2, view, targets, attempts);
     this.proposals =
         new ProposalRequests(
             resources.clock(), resources.storage().directory(), targets, sender, attempts);
-    this.calls =
-        new CallRequests(resources, view, nearest, feeds, targets, sender, attempts, newGroups);
+    this.calls = new CallRequests(view, nearest, feeds, targets, sender, attempts, newGroups);
   }
 
   public void received(Requester from, List<GroupRequest> requests) {

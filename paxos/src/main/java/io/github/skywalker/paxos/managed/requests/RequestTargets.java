@@ -98,7 +98,7 @@ final class RequestTargets {
   /** A policy may hide shards from a client. Rule Q14. */
   private GroupReply noGroup(Requester from, GroupRequest request) {
     GroupKey group = GroupKey.of(request);
-    if (isSplit(view, group) && (group.hasId() || seesShardsOf(from, group.name()))) {
+    if (view.catalog().isSplit(group) && (group.hasId() || seesShardsOf(from, group.name()))) {
       return split(request).build();
     }
     String detail =
@@ -110,12 +110,6 @@ final class RequestTargets {
 
   private boolean seesShardsOf(Requester from, String shard) {
     return rights.seeShards(from, view.catalog(), Shard.ofGroup(shard).orElseThrow().name());
-  }
-
-  static boolean isSplit(ClusterView view, GroupKey group) {
-    return group.hasId()
-        ? view.catalog().isSplit(group.id())
-        : view.catalog().isSplit(group.name());
   }
 
   static GroupReply.Builder split(GroupRequest request) {

@@ -14,9 +14,7 @@ import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.FeedDirectory;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.checkpoint.SharedCheckpoint;
-import io.github.skywalker.storage.disk.Disk;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,17 +24,11 @@ import java.util.OptionalInt;
  * Gives a new shard the state of its parent's replica on the same node, as if it had received it
  * from another node. Rule Z2. Thread: the loop that writes the checkpoints of the child.
  */
-record ChildState(ClusterView view, Disk disk, CatalogGroup row, Group child, Group parent) {
+record ChildState(ClusterView view, CatalogGroup row, Group child, Group parent) {
 
-  void install() {
-    if (!child.equals(view.local(child.id())) || !child.view().awaitsState()) {
-      return;
-    }
-    try {
-      GroupImage image = write();
-      child.groupLoop().post(new Event.Install(0, image, OptionalInt.empty()));
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
+  void install() throws IOException {
+    if (child.equals(view.local(child.id())) && child.view().awaitsState()) {
+      child.groupLoop().post(new Event.Install(0, write(), OptionalInt.empty()));
     }
   }
 
@@ -45,7 +37,10 @@ record ChildState(ClusterView view, Disk disk, CatalogGroup row, Group child, Gr
     CheckpointManifest whole = source.manifest(source.newest());
     source.verify(whole, file -> file.name().equals(FeedDirectory.STATE));
     FeedImage feed =
-        FeedDirectory.readState(disk, source.directoryOf(whole.instance()), FeedImage::parseFrom);
+        FeedDirectory.readState(
+            view.resources().world().disk(),
+            source.directoryOf(whole.instance()),
+            FeedImage::parseFrom);
     long sealedAt = row.getAncestorsList().getLast().getSealedAt();
     if (feed.getSplit().getSealedAt() != sealedAt) {
       throw new IOException("the checkpoint of its parent lacks the seal at instance " + sealedAt);

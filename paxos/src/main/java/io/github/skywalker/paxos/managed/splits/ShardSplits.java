@@ -12,7 +12,7 @@ import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.ShardNames;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
-import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
 import io.github.skywalker.proto.Ancestor;
 import io.github.skywalker.proto.CatalogCommand;
@@ -20,7 +20,6 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.SentMessages;
 import io.github.skywalker.proto.SplitStage;
-import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -30,8 +29,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -75,10 +74,8 @@ public final class ShardSplits {
     }
   }
 
-  private final NodeResources resources;
   private final ClusterView view;
   private final CatalogAccess catalog;
-  private final RunLoop loop;
   private final WorkList due;
 
   /** The id of a group is the key of its checkpoints, and its negative that of its proposals. */
@@ -89,24 +86,22 @@ public final class ShardSplits {
   /** Why the shards that have their turn are not sealed, by their ids. Thread: any. */
   private final SortedMap<Integer, String> waits = new ConcurrentSkipListMap<>();
 
-  public ShardSplits(NodeResources resources, ClusterView view, CatalogAccess catalog) {
-    this.resources = resources;
+  public ShardSplits(ClusterView view, CatalogAccess catalog) {
     this.view = view;
     this.catalog = catalog;
-    this.loop = resources.loops().ofManagement();
     this.due = view.subscribe("splits").withoutPeers().list(this::isDue);
-    this.tasks = new Tasks(loop, resources.clock(), RETRY, this::checkSoon, resources.labels());
+    this.tasks = new Tasks(view.loop(), view::now, RETRY, this::checkSoon, view.labels());
   }
 
   /** Thread: any. */
   public void onSealed(int group) {
     due.changed(group);
-    loop.execute(this::check);
+    view.loop().execute(this::check);
   }
 
   /** A step that has ended may not be visible in its replica yet. */
   private void checkSoon() {
-    loop.at(resources.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(5), this::check);
+    view.after(TimeUnit.MILLISECONDS.toNanos(5), this::check);
   }
 
   public void stop() {
@@ -148,8 +143,7 @@ public final class ShardSplits {
       if (row == null || group == null || group.checkpointing() == null) {
         continue;
       }
-      Progress progress =
-          replicas.computeIfAbsent(id, _ -> new Progress(resources.clock().nanos()));
+      Progress progress = replicas.computeIfAbsent(id, _ -> new Progress(view.now()));
       if (awaitsParent(row, group)) {
         install(row, group);
       } else if (group.applier().feed().split().isSealed()) {
@@ -192,22 +186,25 @@ public final class ShardSplits {
       tasks.run(
           row.getId(),
           "Taking a checkpoint before its split",
-          () -> checkpointsOf(group).take().thenRunAsync(() -> progress.isPrepared = true, loop));
+          () ->
+              checkpointsOf(group)
+                  .take()
+                  .thenRunAsync(() -> progress.isPrepared = true, view.loop()));
     }
-    long now = resources.clock().nanos();
+    long now = view.now();
     if (!group.view().leads()) {
       waits.remove(row.getId());
     } else if (now - progress.nextHoldAt >= 0) {
       Optional<String> obstacle = obstacle(row, group, progress);
-      obstacle.ifPresentOrElse(
-          reason ->
-              waits.put(
-                  row.getId(),
-                  "the split of \"" + row.getName() + "\" waits, because it " + reason),
-          () -> waits.remove(row.getId()));
       if (obstacle.isPresent()) {
+        waits.put(
+            row.getId(),
+            "the split of \"" + row.getName() + "\" waits, because it " + obstacle.get());
         progress.nextHoldAt = now + TimeUnit.MILLISECONDS.toNanos(HOLD_MILLIS);
-      } else if (progress.isPrepared) {
+        return;
+      }
+      waits.remove(row.getId());
+      if (progress.isPrepared) {
         hold(row, group, progress, now);
       }
     }
@@ -277,9 +274,9 @@ public final class ShardSplits {
           () -> catalog.run(CatalogCommand.newBuilder().setSealed(sealed)));
       return;
     }
-    long now = resources.clock().nanos();
+    long now = view.now();
     progress.replacedAt = Objects.requireNonNullElse(progress.replacedAt, now);
-    if (now - progress.replacedAt >= KEPT_LEASES * resources.options().lease().toNanos()
+    if (now - progress.replacedAt >= KEPT_LEASES * view.leaseNanos()
         && group.view().leads()
         && !isNeeded(row, group)) {
       tasks.run(
@@ -301,13 +298,12 @@ public final class ShardSplits {
         && !parent.isWitness()
         && SplitObstacles.isIntact(parent)
         && hasSealedCheckpoint(parent)) {
-      ChildState state = new ChildState(view, resources.world().disk(), row, child, parent);
+      ChildState state = new ChildState(view, row, child, parent);
+      Executor files = view.resources().loops().ofCheckpoints(row.getId());
       tasks.run(
           row.getId(),
           "Taking over the state of its parent",
-          () ->
-              CompletableFuture.runAsync(
-                  state::install, resources.loops().ofCheckpoints(row.getId())));
+          () -> Completions.run(files, state::install));
     }
   }
 

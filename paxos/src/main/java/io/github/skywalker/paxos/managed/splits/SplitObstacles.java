@@ -6,13 +6,12 @@ import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.protocol.life.LifeView;
-import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
 import java.io.IOException;
 import java.util.Optional;
 
 /** Finds the reasons for which this node cannot split its replicas of shards. Thread: any. */
-public record SplitObstacles(NodeResources resources, ClusterView view) {
+public record SplitObstacles(ClusterView view) {
 
   /** Both children begin with the whole state, and the parent keeps it for a while. */
   private static final int COPIES = 2;
@@ -83,9 +82,7 @@ public record SplitObstacles(NodeResources resources, ClusterView view) {
 
   private Optional<String> ofDisk(long needed) {
     try {
-      long free =
-          resources.world().disk().usableBytes(resources.options().dataDirectory())
-              - resources.options().diskReserveBytes();
+      long free = view.resources().freeBytes();
       return needed <= Math.max(0, free) ? Optional.empty() : lacks("disk", free, needed);
     } catch (IOException failed) {
       return Optional.of("the free space of the disk is unknown: " + failed);

@@ -7,7 +7,6 @@ import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.managed.NodeCheckpoints;
 import io.github.skywalker.paxos.node.NodePeers;
@@ -32,13 +31,11 @@ public final class BackupCalls implements NodeCheckpoints {
   private static final long READ_SECONDS = 45;
 
   private final Node node;
-  private final Network network;
   private final ControlChannel channel;
   private final KeptLogs keptLogs;
 
   public BackupCalls(Node node, NodeResources resources, NodePeers peers) {
     this.node = node;
-    this.network = peers.network;
     CallClock clock = new CallClock(resources.world(), resources.loops().threadPrefix() + "backup");
     this.channel = new ControlChannel(peers, clock, resources.storage().boot() | Integer.MIN_VALUE);
     this.keptLogs = new KeptLogs(resources.loops().slowTasks(), resources.clock(), this::renew);
@@ -61,9 +58,7 @@ public final class BackupCalls implements NodeCheckpoints {
   public CompletableFuture<byte[]> read(
       int group, Catalog.Taken checkpoint, int file, long offset, int length) {
     if (checkpoint.instance() < 1) {
-      return CompletableFuture.failedFuture(
-          new NodeException(
-              Status.INVALID_NODE, "there is no checkpoint of instance " + checkpoint.instance()));
+      return LocalControl.failed("there is no checkpoint of instance " + checkpoint.instance());
     }
     if (file == ClusterControl.LOG_FILE && length == 0) {
       keptLogs.asked(new KeptLogs.Log(group, checkpoint));
@@ -116,21 +111,12 @@ public final class BackupCalls implements NodeCheckpoints {
     return answer.exceptionally(failure -> ControlCodec.write(ControlResult.ofFailure(failure)));
   }
 
-  /**
-   * Takes a request or an answer of another node. Returns false if it does not belong to a backup.
-   */
+  /** Takes a request or an answer of another node. Returns false unless it is one of a backup. */
   public boolean received(int from, Envelope message) {
     ControlRequest request = message.getControlRequest();
     if (request.hasBackup()) {
       var _ =
-          carryOut(request.getBackup())
-              .thenAccept(answer ->
-                  network.send(
-                      from,
-                      answer.getPiece().isEmpty() ? Network.Lane.PROMPT : Network.Lane.BULK,
-                      Envelope.newBuilder()
-                          .setControlAnswer(answer.setId(request.getId()))
-                          .build()));
+          carryOut(request.getBackup()).thenAccept(answer -> channel.answer(from, request, answer));
       return true;
     }
     if (message.getControlAnswer().getId() < 0) {

@@ -4,6 +4,9 @@ import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
+import io.github.skywalker.api.MembershipChange.Add;
+import io.github.skywalker.api.MembershipChange.Remove;
+import io.github.skywalker.api.MembershipChange.Replace;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.group.ReconfigurableGroup;
@@ -43,12 +46,7 @@ public final class BulkMembershipChange {
   private final List<Job> jobs = new ArrayList<>();
   private boolean ended;
 
-  /**
-   * Creates the object for one node.
-   *
-   * @param self the id of this node
-   * @param callbacks completes the futures
-   */
+  /** Creates the changes of the node {@code self}, whose futures {@code callbacks} completes. */
   public BulkMembershipChange(int self, RunLoop loop, Clock clock, Executor callbacks) {
     this.self = self;
     this.loop = loop;
@@ -59,12 +57,12 @@ public final class BulkMembershipChange {
   /** Makes a change in some groups; completes with the result of each group. Thread: any. */
   public CompletableFuture<SortedMap<Integer, ControlResult>> change(
       List<? extends ReconfigurableGroup> groups, MembershipChange change) {
-    return new Job(
-            groups,
+    Goal goal =
+        new Goal(
             now -> missing(change, now).stream().toList(),
             now -> whyNothing(change, now),
-            addedBy(change))
-        .start();
+            addedBy(change));
+    return new Job(groups, goal).start();
   }
 
   /**
@@ -73,9 +71,9 @@ public final class BulkMembershipChange {
    */
   CompletableFuture<SortedMap<Integer, ControlResult>> updateAddresses(
       List<? extends ReconfigurableGroup> groups, AddressUpdate update) {
-    return new Job(
-            groups, update::missing, now -> "the log contains the present addresses already", null)
-        .start();
+    Goal goal =
+        new Goal(update::missing, _ -> "the log contains the present addresses already", null);
+    return new Job(groups, goal).start();
   }
 
   /**
@@ -91,32 +89,30 @@ public final class BulkMembershipChange {
         loop);
   }
 
+  /**
+   * The change of one call.
+   *
+   * @param missing returns the changes that a membership still lacks
+   * @param whyNothing explains why a membership needs no change
+   * @param added the member that the change adds; null if it adds none
+   */
+  private record Goal(
+      Function<Membership, List<MembershipChange>> missing,
+      Function<Membership, String> whyNothing,
+      @Nullable Member added) {}
+
   /** One call of a user, and its results so far. */
   private final class Job {
     private final CompletableFuture<SortedMap<Integer, ControlResult>> future =
         new CompletableFuture<>();
 
-    /** Returns the changes that a membership still lacks; none if it lacks nothing. */
-    private final Function<Membership, List<MembershipChange>> missing;
-
-    /** Explains why a membership needs no change. */
-    private final Function<Membership, String> whyNothing;
-
-    /** The member that the change adds; null if it adds none. */
-    private final @Nullable Member added;
-
+    private final Goal goal;
     private final Queue<ReconfigurableGroup> waiting;
     private final Map<Integer, Attempt> running = new HashMap<>();
     private final SortedMap<Integer, ControlResult> results = new TreeMap<>();
 
-    Job(
-        List<? extends ReconfigurableGroup> groups,
-        Function<Membership, List<MembershipChange>> missing,
-        Function<Membership, String> whyNothing,
-        @Nullable Member added) {
-      this.missing = missing;
-      this.whyNothing = whyNothing;
-      this.added = added;
+    Job(List<? extends ReconfigurableGroup> groups, Goal goal) {
+      this.goal = goal;
       this.waiting = new ArrayDeque<>(groups);
     }
 
@@ -180,31 +176,18 @@ public final class BulkMembershipChange {
           return;
         }
         Membership now = group.membership();
-        List<MembershipChange> changes = missing.apply(now);
+        Member added = goal.added;
+        List<MembershipChange> changes = goal.missing.apply(now);
         Optional<String> tooOld =
             added == null ? Optional.empty() : group.whyTooOld(added.nodeId());
         if (changes.isEmpty()) {
+          OptionalLong version = OptionalLong.of(now.version());
           finish(
-              new ControlResult(
-                  Status.OK,
-                  whyNothing.apply(now),
-                  OptionalLong.of(now.version()),
-                  Optional.empty()));
+              new ControlResult(Status.OK, goal.whyNothing.apply(now), version, Optional.empty()));
         } else if (tooOld.isPresent()) { // The node has halted, and would never catch up.
           finish(ControlResult.of(Status.CONFLICT, tooOld.get()));
         } else if (added != null && !isReady(now, added)) {
-          againUnlessLate(
-              ControlResult.of(
-                  Status.NOT_CAUGHT_UP,
-                  added
-                      + (group.peers().containsKey(added.nodeId())
-                          ? " has learned "
-                              + group.peers().get(added.nodeId())
-                              + " of "
-                              + chosenAtStart
-                              + " instances"
-                          : " has sent no message for this group. Start it as a follower of the"
-                              + " group, and repeat the change")));
+          againUnlessLate(ControlResult.of(Status.NOT_CAUGHT_UP, describeLag(added)));
         } else {
           var _ =
               group
@@ -212,6 +195,15 @@ public final class BulkMembershipChange {
                   .thenApply(BulkMembershipChange::result)
                   .thenAccept(result -> loop.execute(() -> answered(now, result)));
         }
+      }
+
+      private String describeLag(Member added) {
+        Long learned = group.peers().get(added.nodeId());
+        return learned != null
+            ? added + " has learned " + learned + " of " + chosenAtStart + " instances"
+            : added
+                + " has sent no message for this group. Start it as a follower of the group, and"
+                + " repeat the change";
       }
 
       /** Returns whether the added node has learned all values that were chosen at the start. */
@@ -260,10 +252,11 @@ public final class BulkMembershipChange {
   }
 
   private static @Nullable Member addedBy(MembershipChange change) {
-    if (change instanceof MembershipChange.Add add) {
-      return add.member();
-    }
-    return change instanceof MembershipChange.Replace replace ? replace.by() : null;
+    return switch (change) {
+      case Add(Member member) -> member;
+      case Replace(_, Member by) -> by;
+      case Remove _ -> null;
+    };
   }
 
   /**
@@ -284,18 +277,13 @@ public final class BulkMembershipChange {
 
   /** Returns the part of a change that a membership still lacks; empty if it lacks nothing. */
   public static Optional<MembershipChange> missing(MembershipChange change, Membership now) {
-    if (change instanceof MembershipChange.Remove remove) {
-      return now.contains(remove.nodeId()) ? Optional.of(change) : Optional.empty();
-    }
-    if (change instanceof MembershipChange.Add add) {
-      return isMember(add.member(), now) ? Optional.empty() : Optional.of(change);
-    }
-    MembershipChange.Replace replace = (MembershipChange.Replace) change;
-    boolean isOldThere = now.contains(replace.nodeId());
-    boolean isNewThere = isMember(replace.by(), now);
-    if (!isOldThere || (isNewThere && replace.by().nodeId() == replace.nodeId())) {
-      return Optional.empty();
-    }
-    return Optional.of(isNewThere ? new MembershipChange.Remove(replace.nodeId()) : change);
+    return switch (change) {
+      case Remove(int node) -> now.contains(node) ? Optional.of(change) : Optional.empty();
+      case Add(Member member) -> isMember(member, now) ? Optional.empty() : Optional.of(change);
+      case Replace(int old, _) when !now.contains(old) -> Optional.empty();
+      case Replace(_, Member by) when !isMember(by, now) -> Optional.of(change);
+      case Replace(int old, Member by) ->
+          by.nodeId() == old ? Optional.empty() : Optional.of(new Remove(old));
+    };
   }
 }

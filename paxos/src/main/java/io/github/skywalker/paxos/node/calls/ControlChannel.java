@@ -1,10 +1,13 @@
 package io.github.skywalker.paxos.node.calls;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.node.NodePeers;
 import io.github.skywalker.paxos.runtime.CallClock;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.paxos.runtime.Inquiries;
 import io.github.skywalker.proto.ControlAnswer;
 import io.github.skywalker.proto.ControlRequest;
@@ -14,9 +17,7 @@ import io.github.skywalker.proto.StartRecord;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Sends the requests of an operator to other nodes, and waits for their answers. A request is never
@@ -48,25 +49,15 @@ final class ControlChannel {
     this.inquiries = new Inquiries<>(loop, clock::nanos, boot);
   }
 
-  /** Returns the reason why a node cannot be asked; empty if it can. */
-  Optional<NodeException> whyNotAsked(int to) {
-    if (peers.admission.startOf(to) == null) {
-      String reason = peers.network.failure(to).map(each -> ": " + each).orElse("");
-      return Optional.of(
-          new NodeException(
-              Status.UNAVAILABLE, "node " + labels.ofNode(to) + " is not connected" + reason));
-    }
-    return Optional.empty();
-  }
-
   /**
    * Sends a request. The future fails with {@link NodeException} after the time limit, or earlier
    * if the other node is lost or restarts, or this one is closed.
    */
   CompletableFuture<ControlAnswer> ask(int to, ControlRequest.Builder request, long seconds) {
-    Optional<NodeException> reason = whyNotAsked(to);
-    if (reason.isPresent()) {
-      return CompletableFuture.failedFuture(reason.get());
+    if (peers.admission.startOf(to) == null) {
+      String reason = peers.network.failure(to).map(each -> ": " + each).orElse("");
+      return Completions.failed(
+          Status.UNAVAILABLE, "node " + labels.ofNode(to) + " is not connected" + reason);
     }
     CompletableFuture<ControlAnswer> answer = peers.calls.begin();
     long start = startOf(to);
@@ -76,14 +67,17 @@ final class ControlChannel {
         step == ImportStep.Kind.WRITE || step == ImportStep.Kind.DISCARD
             ? Network.Lane.BULK
             : Network.Lane.PROMPT;
+    Inquiries.Sender send =
+        (node, id) ->
+            peers.network.send(
+                node, lane, Envelope.newBuilder().setControlRequest(request.setId(id)).build());
+    Inquiries.Timing timing =
+        Inquiries.Timing.once(SECONDS.toNanos(seconds), SECONDS.toNanos(ANSWER_SECONDS));
     loop.execute(() ->
         inquiries.ask(
             () -> answer.isDone() || startOf(to) != start ? List.of() : List.of(to),
-            (node, id) ->
-                peers.network.send(
-                    node, lane, Envelope.newBuilder().setControlRequest(request.setId(id)).build()),
-            Inquiries.Timing.once(
-                TimeUnit.SECONDS.toNanos(seconds), TimeUnit.SECONDS.toNanos(ANSWER_SECONDS)),
+            send,
+            timing,
             result -> {
               ControlAnswer given = result.answers().get(to);
               if (given != null) {
@@ -109,14 +103,15 @@ final class ControlChannel {
     return start == null ? 0 : start.getId();
   }
 
-  /** Receives the answer of another node. */
   void received(int from, ControlAnswer answer) {
     loop.execute(() -> inquiries.received(from, answer.getId(), answer));
   }
 
-  /** Answers the request of another node. */
-  void answer(int to, ControlAnswer.Builder answer) {
+  /** Answers the request of another node. The piece of a backup must delay no vote. */
+  void answer(int to, ControlRequest request, ControlAnswer.Builder answer) {
     peers.network.send(
-        to, Network.Lane.PROMPT, Envelope.newBuilder().setControlAnswer(answer).build());
+        to,
+        answer.getPiece().isEmpty() ? Network.Lane.PROMPT : Network.Lane.BULK,
+        Envelope.newBuilder().setControlAnswer(answer.setId(request.getId())).build());
   }
 }

@@ -4,8 +4,8 @@ import com.google.common.base.Enums;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.controllers.health.ReportCodec;
 import io.github.skywalker.paxos.operations.Row;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec;
 import io.github.skywalker.proto.ControlAnswer;
 import io.github.skywalker.proto.ResultField;
@@ -29,7 +29,7 @@ final class ControlCodec {
 
   static ControlResult read(ControlAnswer answer) {
     Optional<Member> master =
-        answer.hasMaster() ? Optional.of(ReportCodec.read(answer.getMaster())) : Optional.empty();
+        answer.hasMaster() ? Optional.of(Members.read(answer.getMaster())) : Optional.empty();
     return new ControlResult(
         status(answer.getStatus()), answer.getDetail(), OptionalLong.empty(), master);
   }

@@ -32,16 +32,13 @@ final class Extensions {
   }
 
   CompletableFuture<byte[]> call(Node node, String name, byte[] request) {
-    return all.stream()
-        .filter(each -> each.name().equals(name))
-        .findFirst()
-        .map(found ->
-            CompletableFuture.completedFuture(request)
-                .thenCompose(bytes -> found.answer(node, bytes)))
-        .orElseGet(() ->
-            LocalControl.failed(
-                "the node lacks the extension \""
-                    + name
-                    + "\". Add skywalker-admin to its program"));
+    for (NodeExtension each : all) {
+      if (each.name().equals(name)) {
+        return CompletableFuture.completedFuture(request)
+            .thenCompose(_ -> each.answer(node, request));
+      }
+    }
+    return LocalControl.failed(
+        "the node lacks the extension \"" + name + "\". Add skywalker-admin to its program");
   }
 }

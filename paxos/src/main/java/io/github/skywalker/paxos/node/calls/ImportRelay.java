@@ -6,11 +6,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.paxos.node.imports.ImportSteps;
 import io.github.skywalker.paxos.node.peers.OpenCalls;
 import io.github.skywalker.paxos.operations.Request;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.proto.ControlRequest;
 import io.github.skywalker.proto.ImportAnswer;
 import io.github.skywalker.proto.ImportResult;
 import io.github.skywalker.proto.ImportStep;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -35,13 +35,8 @@ record ImportRelay(int self, ImportSteps steps, ControlChannel channel, OpenCall
     var _ =
         completedFuture(step)
             .thenCompose(this::run)
-            .whenComplete((done, failure) -> {
-              if (failure == null) {
-                result.complete(done.toByteArray());
-              } else {
-                result.completeExceptionally(failure);
-              }
-            });
+            .thenApply(ImportResult::toByteArray)
+            .whenComplete((done, failure) -> Completions.complete(result, done, failure));
     return result;
   }
 
@@ -51,36 +46,31 @@ record ImportRelay(int self, ImportSteps steps, ControlChannel channel, OpenCall
     } else if (step.getKind() == ImportStep.Kind.CREATE) {
       return steps.create(step);
     }
-    List<CompletableFuture<ImportAnswer>> answers =
-        step.getNodesList().stream().distinct().map(node -> ask(node, step)).toList();
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .thenApply(all ->
-            ImportResult.newBuilder()
-                .addAllAnswers(answers.stream().map(CompletableFuture::join).toList())
-                .build());
+    return Completions.results(step.getNodesList().stream().distinct().map(node -> ask(node, step)))
+        .thenApply(answers -> ImportResult.newBuilder().addAllAnswers(answers).build());
   }
 
   private CompletableFuture<ImportAnswer> ask(int node, ImportStep step) {
-    ImportAnswer.Builder refused = ImportAnswer.newBuilder().setNode(node);
-    CompletableFuture<ImportAnswer> answer =
-        node == self
-            ? steps.carryOut(step)
-            : channel
-                .ask(
-                    node,
-                    ControlRequest.newBuilder().setImportStep(step),
-                    step.getKind() == ImportStep.Kind.WRITE ? WRITE_SECONDS : STEP_SECONDS)
-                .thenApply(given ->
-                    given.hasImported()
-                        ? given.getImported()
-                        : refused.setRefusal("it has refused: " + given.getDetail()).build());
-    return answer
-        .exceptionally(failure -> refused.setRefusal(Request.reason(failure)).build())
+    String prefix = "Node " + channel.labels.ofNode(node) + ": ";
+    return (node == self ? steps.carryOut(step) : askPeer(node, step))
+        .exceptionally(failure -> refusal(node, Request.reason(failure)))
         .thenApply(given ->
             given.getRefusal().isEmpty()
                 ? given
-                : given.toBuilder()
-                    .setRefusal("Node " + channel.labels.ofNode(node) + ": " + given.getRefusal())
-                    .build());
+                : given.toBuilder().setRefusal(prefix + given.getRefusal()).build());
+  }
+
+  private CompletableFuture<ImportAnswer> askPeer(int node, ImportStep step) {
+    long seconds = step.getKind() == ImportStep.Kind.WRITE ? WRITE_SECONDS : STEP_SECONDS;
+    return channel
+        .ask(node, ControlRequest.newBuilder().setImportStep(step), seconds)
+        .thenApply(given ->
+            given.hasImported()
+                ? given.getImported()
+                : refusal(node, "it has refused: " + given.getDetail()));
+  }
+
+  private static ImportAnswer refusal(int node, String why) {
+    return ImportAnswer.newBuilder().setNode(node).setRefusal(why).build();
   }
 }

@@ -5,10 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ControlResult;
-import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeControl;
-import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.RequestMeter;
 import io.github.skywalker.paxos.group.Group;
@@ -24,10 +22,9 @@ import io.github.skywalker.paxos.node.imports.ImportSteps;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.operations.Row;
-import io.github.skywalker.paxos.runtime.Loops;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.paxos.runtime.NodeResources;
-import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.Labels;
+import io.github.skywalker.util.RunLoop;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -49,10 +46,7 @@ public final class LocalControl implements NodeControl, BackupCheckpoints {
   private static final int MAX_LOOKS = 6000;
 
   private final Node node;
-  private final Member self;
-  private final Labels labels;
-  private final Loops loops;
-  private final Clock clock;
+  private final NodeResources resources;
   private final NodePeers peers;
   final BulkMembershipChange bulkChange;
   final ImportSteps imports;
@@ -69,19 +63,19 @@ public final class LocalControl implements NodeControl, BackupCheckpoints {
       @Nullable ManagedNode managed) {
     this.managed = managed;
     this.node = node;
-    this.self = node.self();
-    this.labels = resources.labels();
-    this.loops = resources.loops();
-    this.clock = resources.clock();
+    this.resources = resources;
     this.peers = peers;
     this.bulkChange =
         new BulkMembershipChange(
-            resources.nodeId(), loops.slowTasks(), resources.clock(), loops.callbacks());
+            resources.nodeId(),
+            resources.loops().slowTasks(),
+            resources.clock(),
+            resources.loops().callbacks());
     this.meter = resources.machines().meter;
     this.extensions = new Extensions(meter);
     this.groups = groups.registry;
     this.imports =
-        new ImportSteps(resources, groups.registry, managed == null ? null : managed.imports());
+        new ImportSteps(resources, groups.registry, managed == null ? null : managed.imports);
   }
 
   /** Ends the calls that change many groups, because the node closes. */
@@ -92,7 +86,7 @@ public final class LocalControl implements NodeControl, BackupCheckpoints {
   @Override
   public CompletableFuture<List<Map<String, Object>>> run(
       String operation, List<String> arguments) {
-    return new Request(Operations.named(operation), arguments, self.nodeId())
+    return new Request(Operations.named(operation), arguments, resources.nodeId())
         .runOn(node)
         .thenApply(rows -> rows.stream().map(Row::fields).toList());
   }
@@ -103,7 +97,7 @@ public final class LocalControl implements NodeControl, BackupCheckpoints {
   }
 
   boolean isManaged(int group) {
-    return managed != null && (group == Catalog.GROUP || managed.requests().isRouted(group));
+    return managed != null && (group == Catalog.GROUP || managed.requests.isRouted(group));
   }
 
   /* Members. */
@@ -112,8 +106,8 @@ public final class LocalControl implements NodeControl, BackupCheckpoints {
   public CompletableFuture<SortedMap<Integer, ControlResult>> updateAddresses() {
     // A node follows the catalog, and the groups that move to it, without being a member.
     return inGroups(
-        group -> !isManaged(group.id()) || group.view().membership().contains(self.nodeId()),
-        all -> bulkChange.updateAddresses(all, new AddressUpdate(self, peers.network)));
+        group -> !isManaged(group.id()) || group.view().membership().contains(resources.nodeId()),
+        all -> bulkChange.updateAddresses(all, new AddressUpdate(node.self(), peers.network)));
   }
 
   /* Masters. */
@@ -136,20 +130,19 @@ public final class LocalControl implements NodeControl, BackupCheckpoints {
 
   @Override
   public CompletableFuture<Long> checkpoint(int group) {
-    Group found = groups.getUnlessClosed(group);
-    if (found == null) {
-      return failed(groups.notOpen(group));
-    }
+    return groups.call(group, this::checkpoint);
+  }
+
+  private CompletableFuture<Long> checkpoint(Group found) {
     GroupCheckpointing checkpointing = found.checkpointing();
     if (checkpointing == null) {
       return failed("the node keeps its data in memory only");
     }
     // The last checkpoint of an overruled replica must reach no backup. Rule H10.
     if (found.life().view().isRebuilding()) {
+      String label = resources.labels().ofGroup(found.id());
       return failed(
-          "No checkpoint of group "
-              + labels.ofGroup(group)
-              + ": its state is being rebuilt on this node");
+          "No checkpoint of group " + label + ": its state is being rebuilt on this node");
     }
     return found.life().view().isWaiting()
         ? found.failedCommands().lastForBackup().thenCompose(upTo -> offerWithLog(found, upTo))
@@ -185,19 +178,22 @@ public final class LocalControl implements NodeControl, BackupCheckpoints {
           if (readable >= instance) {
             return completedFuture(instance);
           } else if (looks == 0) {
-            return failed("the log of group " + labels.ofGroup(group.id()) + " is not written");
+            return failed(
+                "the log of group " + resources.labels().ofGroup(group.id()) + " is not written");
           }
-          CompletableFuture<Void> later = new CompletableFuture<>();
-          loops.ofGroup(group.id()).at(clock.nanos() + LOOK_NANOS, () -> later.complete(null));
-          return later.thenCompose(_ -> awaitLog(group, instance, looks - 1));
+          RunLoop loop = resources.loops().ofGroup(group.id());
+          return Completions.at(loop, resources.clock().nanos() + LOOK_NANOS)
+              .thenCompose(_ -> awaitLog(group, instance, looks - 1));
         });
   }
 
   private CompletableFuture<Long> offerWithLog(Group group, long upTo) {
-    return loops.callSlowTask(() ->
-        requireNonNull(group.checkpointing())
-            .sending()
-            .offerWithLog(group.view().founding(), upTo, group::readChosen));
+    return resources
+        .loops()
+        .callSlowTask(() ->
+            requireNonNull(group.checkpointing())
+                .sending()
+                .offerWithLog(group.view().founding(), upTo, group::readChosen));
   }
 
   @Override
@@ -227,7 +223,10 @@ public final class LocalControl implements NodeControl, BackupCheckpoints {
   @Override
   public CompletableFuture<Void> removeGroup(int group) {
     return isManaged(group)
-        ? failed("group " + labels.ofGroup(group) + " is managed: delete it, or drain the node")
+        ? failed(
+            "group "
+                + resources.labels().ofGroup(group)
+                + " is managed: delete it, or drain the node")
         : groups.remove(group);
   }
 
@@ -262,6 +261,6 @@ public final class LocalControl implements NodeControl, BackupCheckpoints {
   }
 
   static <T> CompletableFuture<T> failed(String why) {
-    return CompletableFuture.failedFuture(new NodeException(Status.INVALID_NODE, why));
+    return Completions.failed(Status.INVALID_NODE, why);
   }
 }

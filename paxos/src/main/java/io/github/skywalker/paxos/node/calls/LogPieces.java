@@ -4,8 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
-import io.github.skywalker.api.NodeException;
-import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointWithLog;
@@ -31,11 +29,8 @@ record LogPieces(Loops loops, int maxPieceBytes) {
   CompletableFuture<byte[]> read(Group group, long checkpoint, long after, int length) {
     GroupCheckpointing checkpointing = group.checkpointing();
     if (checkpointing == null || group.isWitness() || after < 0) {
-      return CompletableFuture.failedFuture(
-          new NodeException(
-              Status.INVALID_NODE,
-              "a backup reads logs only from full replicas on disk, and from an offset of at least"
-                  + " 0"));
+      return LocalControl.failed(
+          "a backup reads logs only from full replicas on disk, and from an offset of at least 0");
     }
     if (group.id() != Catalog.GROUP) {
       checkpointing

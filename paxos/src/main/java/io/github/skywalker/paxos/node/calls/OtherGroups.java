@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.node.calls;
 
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.runtime.CallClock;
@@ -93,28 +94,21 @@ final class OtherGroups {
   private ControlResult result(int group, SortedSet<Integer> hosts, MembershipChange change) {
     String where = "a group with this id is open only on nodes " + hosts;
     List<Integer> ids = members.getOrDefault(group, List.of());
-    if (ids.isEmpty()) {
-      return ControlResult.of(
-          Status.INVALID_NODE,
-          where + ", and its members are unknown. Repeat the change on one of these nodes");
+    if (!ids.isEmpty() && !isMissing(change, ids)) {
+      return ControlResult.of(Status.OK, where + ". It needs no change: its members are " + ids);
     }
-    return isMissing(change, ids)
-        ? ControlResult.of(
-            Status.INVALID_NODE,
-            where
-                + ", and was not changed: its members are "
-                + ids
-                + ". Repeat the change on one of these nodes")
-        : ControlResult.of(Status.OK, where + ". It needs no change: its members are " + ids);
+    String state =
+        ids.isEmpty() ? "its members are unknown" : "was not changed: its members are " + ids;
+    return ControlResult.of(
+        Status.INVALID_NODE,
+        where + ", and " + state + ". Repeat the change on one of these nodes");
   }
 
   private static boolean isMissing(MembershipChange change, List<Integer> ids) {
-    if (change instanceof MembershipChange.Add add) {
-      return !ids.contains(add.member().nodeId());
-    }
-    return ids.contains(
-        change instanceof MembershipChange.Remove remove
-            ? remove.nodeId()
-            : ((MembershipChange.Replace) change).nodeId());
+    return switch (change) {
+      case MembershipChange.Add(Member member) -> !ids.contains(member.nodeId());
+      case MembershipChange.Remove(int node) -> ids.contains(node);
+      case MembershipChange.Replace(int node, _) -> ids.contains(node);
+    };
   }
 }

@@ -43,7 +43,7 @@ import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.runtime.CallClock;
-import io.github.skywalker.paxos.runtime.Loops;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.paxos.runtime.NodeLabels;
 import io.github.skywalker.paxos.runtime.NodeResources;
@@ -54,7 +54,6 @@ import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.RunOperation;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +63,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,14 +91,13 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
   private final Node node;
   private final LocalControl local;
   private final int self;
+  private final NodeResources resources;
   private final NodeOptions options;
-  private final Loops loops;
   private final NodePeers peers;
   private final GroupRegistry groups;
   private final @Nullable ManagedNode managed;
   private final TimeReset timeReset;
   private final LogPieces logs;
-  private final @Nullable HistoryFiles history;
   private final NodeReporter reporter;
   private final ReplicaCheck replicas;
   private final MasterBalancer balancer;
@@ -108,11 +107,9 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
   private final RunLoop loop;
   private final AtomicInteger waiting = new AtomicInteger();
 
-  /** Creates the control of a node, whose own orders {@code local} carries out. */
   public RemoteControl(
       Node node,
       LocalControl local,
-      NodeReporter reporter,
       NodeResources resources,
       NodePeers peers,
       NodeGroups groups,
@@ -120,15 +117,15 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
     this.node = node;
     this.local = local;
     this.self = node.self().nodeId();
-    this.reporter = reporter;
+    this.resources = resources;
+    this.reporter =
+        new NodeReporter(peers.facts, groups.monitors.statistics, groups.registry::isClosed);
     this.options = resources.options();
-    this.loops = resources.loops();
     this.peers = peers;
     this.groups = groups.registry;
     this.managed = managed;
     this.timeReset = new TimeReset(self, peers.clocks, resources.clock(), resources.labels());
-    this.logs = new LogPieces(loops, options.maxFrameBytes() / 2);
-    this.history = resources.storage().history();
+    this.logs = new LogPieces(resources.loops(), options.maxFrameBytes() / 2);
     this.replicas = groups.monitors.replicas;
     this.balancer = groups.balancer;
     this.clock = new CallClock(resources.world(), resources.loops().threadPrefix() + "control");
@@ -156,7 +153,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
           Status.INVALID_NODE,
           "This node is not part of a managed cluster: its options lack NodeOptions.managed");
     }
-    return managed.catalog();
+    return managed.catalog;
   }
 
   @Override
@@ -200,7 +197,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
   @Override
   public CompletableFuture<SortedMap<Integer, ControlResult>> changeEverywhere(
       MembershipChange change) {
-    OtherGroups others = new OtherGroups(this, loops.callbacks(), local::isManaged);
+    OtherGroups others = new OtherGroups(this, resources.loops().callbacks(), local::isManaged);
     return local.inGroups(
         group -> !local.isManaged(group.id()),
         all ->
@@ -217,7 +214,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
         .thenCompose(founded ->
             managed == null
                 ? completedFuture(options.clusterName())
-                : managed.catalog().foundCluster());
+                : managed.catalog.foundCluster());
   }
 
   @Override
@@ -231,9 +228,9 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
     if (local.isManaged(group.id())) {
       return refuseCreation(
           group,
-          "the id "
-              + group.id()
-              + " belongs to the managed groups; create those with control().catalog()");
+          String.format(
+              "the id %s belongs to the managed groups; create those with control().catalog()",
+              group.id()));
     }
     return groups.isClosed() ? refuseCreation(group, "the node was closed") : groups.create(group);
   }
@@ -249,14 +246,15 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
     Group found = groups.getUnlessClosed(group);
     if (found == null) {
       return failed(groups.notOpen(group));
-    }
-    if (file == ClusterControl.LOG_FILE) {
+    } else if (file == ClusterControl.LOG_FILE) {
       return logs.read(found, instance, offset, length);
     }
     GroupCheckpointing kept = found.checkpointing();
     return kept == null
         ? failed("the node keeps its data in memory only")
-        : loops.readForBackup(() -> kept.sending().readForBackup(instance, file, offset, length));
+        : resources
+            .loops()
+            .readForBackup(() -> kept.sending().readForBackup(instance, file, offset, length));
   }
 
   @Override
@@ -267,10 +265,10 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
     if (life != null && !life.offersState() && !life.isActive()) {
       return failed("the state of this replica is disputed, so its history may be wrong");
     }
-    HistoryFiles files = history;
+    HistoryFiles files = resources.storage().history();
     return files == null || groups.isClosed()
         ? failed("the node is closed, or keeps its data in memory only")
-        : loops.callSlowTask(() -> files.read(group, key, from, sinceMillis));
+        : resources.loops().callSlowTask(() -> files.read(group, key, from, sinceMillis));
   }
 
   @Override
@@ -295,7 +293,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
 
   @Override
   public CompletableFuture<ControlResult> raiseVersions(int group) {
-    int host = managed == null ? self : managed.requests().hostOf(group);
+    int host = managed == null ? self : managed.requests.hostOf(group);
     return host == self
         ? local.inGroup(group, VersionRaiser::raise)
         : new PeerControl(channel, host).raiseVersions(group);
@@ -303,8 +301,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
 
   @Override
   public CompletableFuture<FailedCommand> failedCommand(int group) {
-    Group found = groups.getUnlessClosed(group);
-    return found == null ? failed(groups.notOpen(group)) : found.failedCommands().describe();
+    return groups.call(group, found -> found.failedCommands().describe());
   }
 
   @Override
@@ -315,11 +312,10 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
 
   @Override
   public CompletableFuture<Optional<Dispute>> dispute(int group) {
-    Group found = groups.getUnlessClosed(group);
-    if (found == null) {
-      return failed(groups.notOpen(group));
-    }
-    return found.isWitness() ? failed(NO_STATE) : completedFuture(found.disputes().describe());
+    return groups.call(
+        group,
+        found ->
+            found.isWitness() ? failed(NO_STATE) : completedFuture(found.disputes().describe()));
   }
 
   @Override
@@ -338,7 +334,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
   public SortedSet<Member> nodes() {
     SortedSet<Member> nodes = peers.directory.nodes();
     if (managed != null) {
-      for (Layout.Host host : managed.catalog().overview().nodes()) {
+      for (Layout.Host host : managed.catalog.overview().nodes()) {
         nodes.removeIf(member -> member.nodeId() == host.member().nodeId());
         // A node may be stopped for good when it is drained.
         if (host.isUp() || host.state() == Layout.State.ACTIVE || host.replicas() > 0) {
@@ -384,20 +380,19 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
         ControlRequest.newBuilder().setStatus(ReportCodec.write(shown));
     return channel
         .ask(nodeId, request, ControlChannel.ANSWER_SECONDS)
-        .thenApply(answer -> {
-          if (!answer.hasNode()) {
-            throw new NodeException(Status.UNAVAILABLE, ControlCodec.read(answer).detail());
-          }
-          try {
-            return ReportCodec.read(answer.getNode());
-          } catch (IllegalArgumentException malformed) {
-            throw new NodeException(
-                Status.UNAVAILABLE,
-                String.format(
-                    "node %s has sent a malformed report: %s",
-                    channel.labels.ofNode(nodeId), malformed.getMessage()));
-          }
-        });
+        .thenApply(answer -> readReport(nodeId, answer));
+  }
+
+  private NodeReport readReport(int nodeId, ControlAnswer answer) {
+    if (!answer.hasNode()) {
+      throw new NodeException(Status.UNAVAILABLE, answer.getDetail());
+    }
+    try {
+      return ReportCodec.read(answer.getNode());
+    } catch (IllegalArgumentException malformed) {
+      String text = "node " + channel.labels.ofNode(nodeId) + " has sent a malformed report: ";
+      throw new NodeException(Status.UNAVAILABLE, text + malformed.getMessage());
+    }
   }
 
   @Override
@@ -449,16 +444,14 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
               if (own.isOk()) {
                 return completedFuture(own);
               } else if (clock.nanos() - deadline >= 0) {
-                return completedFuture(
-                    ControlResult.of(
-                        Status.TIMEOUT,
-                        String.format(
-                            "node %s was told to take over, and does not lead yet: %s",
-                            channel.labels.ofNode(to), own.detail())));
+                String why =
+                    "node %s was told to take over, and does not lead yet: %s"
+                        .formatted(channel.labels.ofNode(to), own.detail());
+                return completedFuture(ControlResult.of(Status.TIMEOUT, why));
               }
               int other = own.master().map(Member::nodeId).orElse(to);
               return (other == to ? completedFuture(own) : on(other).moveMaster(group, to))
-                  .thenCompose(asked -> pause())
+                  .thenCompose(asked -> Completions.at(loop, clock.nanos() + TAKE_OVER_CHECK_NANOS))
                   .thenCompose(nothing -> awaitLead(group, to, deadline));
             },
             loop);
@@ -485,12 +478,6 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
   /** The answer of a node that was asked to hand a group over. */
   private record Told(int by, ControlResult result) {}
 
-  private CompletableFuture<Void> pause() {
-    CompletableFuture<Void> over = new CompletableFuture<>();
-    loop.at(clock.nanos() + TAKE_OVER_CHECK_NANOS, () -> over.complete(null));
-    return over;
-  }
-
   /**
    * Asks a node to hand a group over. If that node is not master, asks the master named in its
    * answer.
@@ -510,25 +497,19 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
   @Override
   public CompletableFuture<ControlResult> shareMasters() {
     balancer.balanceNow();
-    List<CompletableFuture<ControlResult>> answers = new ArrayList<>();
-    for (Member other : nodes()) {
-      if (other.nodeId() != self && channel.whyNotAsked(other.nodeId()).isEmpty()) {
-        answers.add(new PeerControl(channel, other.nodeId()).balance());
-      }
-    }
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .thenApplyAsync(
-            done -> {
-              List<String> details =
-                  answers.stream()
-                      .map(CompletableFuture::join)
-                      .filter(result -> !result.isOk())
-                      .map(ControlResult::detail)
-                      .toList();
-              return ControlResult.of(
-                  details.isEmpty() ? Status.OK : Status.UNAVAILABLE, String.join("; ", details));
-            },
-            loop);
+    Stream<CompletableFuture<ControlResult>> answers =
+        nodes().stream()
+            .map(Member::nodeId)
+            .filter(other -> other != self && peers.admission.startOf(other) != null)
+            .map(other -> new PeerControl(channel, other).balance());
+    return Completions.results(answers).thenApplyAsync(RemoteControl::combine, loop);
+  }
+
+  private static ControlResult combine(List<ControlResult> results) {
+    List<String> details =
+        results.stream().filter(each -> !each.isOk()).map(ControlResult::detail).toList();
+    return ControlResult.of(
+        details.isEmpty() ? Status.OK : Status.UNAVAILABLE, String.join("; ", details));
   }
 
   /* Messages of other nodes. */
@@ -547,7 +528,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
             completedFuture(request)
                 .thenCompose(this::carryOut)
                 .exceptionally(failure -> refusal(Request.reason(failure)))
-                .thenAccept(answer -> channel.answer(from, answer.setId(request.getId())));
+                .thenAccept(answer -> channel.answer(from, request, answer));
       });
     }
   }
@@ -569,8 +550,7 @@ public final class RemoteControl implements ClusterControl, CallClock.Owner {
         yield completedFuture(done);
       }
       case CHECK_STOP ->
-          replicas
-              .checkStop(loop, options.lease())
+          checkStop(self)
               .thenApply(check ->
                   done.addAllObstacles(
                       check.obstacles().stream().map(ReportCodec::write).toList()));

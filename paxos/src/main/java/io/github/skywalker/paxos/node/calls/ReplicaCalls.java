@@ -6,11 +6,10 @@ import io.github.skywalker.api.InspectedMachine;
 import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Membership;
-import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.CommandPipeline;
+import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.ManagedNode;
 import io.github.skywalker.paxos.node.GroupRegistry;
@@ -60,10 +59,9 @@ public record ReplicaCalls(
   @Override
   public <T> CompletableFuture<T> inspect(
       ReadConsistency consistency, Function<List<InspectedMachine>, T> function) {
-    Group found = groups.getUnlessClosed(group);
-    return found == null
-        ? LocalControl.failed(groups.notOpen(group))
-        : found.reads().begin(consistency, null, () -> function.apply(machinesOf(found)));
+    return groups.call(
+        group,
+        found -> found.reads().begin(consistency, null, () -> function.apply(machinesOf(found))));
   }
 
   private static List<InspectedMachine> machinesOf(Group group) {
@@ -75,11 +73,7 @@ public record ReplicaCalls(
 
   private <T extends @Nullable Object> CompletableFuture<T> begin(
       ReadConsistency consistency, @Nullable Duration timeout, @Nullable Callable<T> function) {
-    Group found = groups.getUnlessClosed(group);
-    return found == null
-        ? CompletableFuture.failedFuture(
-            new NodeException(Status.INVALID_NODE, groups.notOpen(group)))
-        : found.reads().begin(consistency, timeout, function);
+    return groups.call(group, found -> found.reads().begin(consistency, timeout, function));
   }
 
   @Override
@@ -128,8 +122,8 @@ public record ReplicaCalls(
 
   @Override
   public boolean hasRoom() {
-    if (managed != null && managed.requests().isRouted(group)) {
-      return managed.requests().hasRoom(group);
+    if (managed != null && managed.requests.isRouted(group)) {
+      return managed.requests.sender().hasRoom(GroupKey.of(group));
     }
     Group found = groups.getUnlessClosed(group);
     return found == null || found.proposals().hasRoom();
@@ -137,8 +131,8 @@ public record ReplicaCalls(
 
   @Override
   public CompletableFuture<Void> awaitRoom() {
-    if (managed != null && managed.requests().isRouted(group)) {
-      return managed.requests().awaitRoom(group);
+    if (managed != null && managed.requests.isRouted(group)) {
+      return managed.requests.sender().awaitRoom(GroupKey.of(group));
     }
     Group found = groups.getUnlessClosed(group);
     return found == null ? CompletableFuture.completedFuture(null) : found.proposals().awaitRoom();

@@ -4,8 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.base.Throwables;
 import io.github.skywalker.paxos.operations.Request;
+import io.github.skywalker.paxos.runtime.Completions;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -34,15 +34,7 @@ final class BackgroundSync {
 
   /** Starts a sync. The last one must have passed {@link #check}. */
   void start(StagedState state, String file) {
-    Runnable sync =
-        () -> {
-          try {
-            state.syncFile(file);
-          } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-          }
-        };
-    last = new Sync(state, CompletableFuture.runAsync(sync, syncs));
+    last = new Sync(state, Completions.run(syncs, () -> state.syncFile(file)));
   }
 
   /** Completes when no sync runs. It never fails. */

@@ -5,12 +5,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
 import io.github.skywalker.api.GroupType;
-import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.TypeDescription;
@@ -22,7 +20,9 @@ import io.github.skywalker.paxos.node.imports.ImportDirectory.Note;
 import io.github.skywalker.paxos.node.imports.StateTrial.UnfitException;
 import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.protocol.core.Event;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.FirstState;
 import io.github.skywalker.proto.ImportAnswer;
@@ -32,12 +32,12 @@ import io.github.skywalker.proto.ImportedGroup;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +66,10 @@ public final class ImportSteps {
   private final NodeResources resources;
   private final NodeOptions options;
   private final GroupRegistry groups;
+
+  /** Null if the node is not managed. */
   private final @Nullable CatalogImports catalog;
+
   private final Supplier<RunLoop> loop;
   private final BackgroundSync sync;
   private final AtomicBoolean hasFileTimer = new AtomicBoolean();
@@ -78,11 +81,6 @@ public final class ImportSteps {
   /** Completes when the last step has ended. Guarded by this object. */
   private CompletableFuture<?> lastStep = completedFuture(true);
 
-  /**
-   * Creates the steps of a node.
-   *
-   * @param catalog null if the node is not managed
-   */
   public ImportSteps(
       NodeResources resources, GroupRegistry groups, @Nullable CatalogImports catalog) {
     this.resources = resources;
@@ -118,13 +116,9 @@ public final class ImportSteps {
 
   /** Returns the members of the groups. */
   public CompletableFuture<ImportResult> plan(ImportStep step) {
-    ImportResult.Builder plan =
-        ImportResult.newBuilder()
-            .setPieceBytes(
-                (int)
-                    Math.min(
-                        Math.min(MAX_PIECE_BYTES, options.maxFrameBytes() / 4),
-                        options.maxOutgoingBytes() / PIECES_IN_QUEUE));
+    int inFrame = Math.min(MAX_PIECE_BYTES, options.maxFrameBytes() / 4);
+    long pieceBytes = Math.min(inFrame, options.maxOutgoingBytes() / PIECES_IN_QUEUE);
+    ImportResult.Builder plan = ImportResult.newBuilder().setPieceBytes((int) pieceBytes);
     if (!step.getName().isEmpty()) {
       return catalog().plan(step).thenApply(planned -> plan.addAllGroups(planned).build());
     }
@@ -132,9 +126,7 @@ public final class ImportSteps {
     if (founding.members().isEmpty()) {
       throw new NodeException(Status.INVALID_NODE, "This node is no founder. Call one that is");
     }
-    plan.addGroups(
-        ImportedGroup.newBuilder()
-            .addAllMembers(founding.members().stream().map(Member::nodeId).sorted().toList()));
+    plan.addGroups(ImportedGroup.newBuilder().addAllMembers(Members.idsOf(founding)));
     return completedFuture(plan.build());
   }
 
@@ -268,7 +260,9 @@ public final class ImportSteps {
           }
           if (group != null) {
             FirstState chosen = row == null ? step.getState() : row.getFirstState();
-            return install(group, state, chosen).thenApply(installed -> answer);
+            Executor files = resources.loops().ofCheckpoints(group.id());
+            return Completions.run(files, () -> install(group, state, chosen))
+                .thenApply(_ -> answer);
           }
         }
         default -> throw new IOException("it does not know the step. Upgrade the node");
@@ -292,8 +286,7 @@ public final class ImportSteps {
   }
 
   private void requireRoom(long bytes) throws IOException {
-    long free =
-        resources.world().disk().usableBytes(options.dataDirectory()) - options.diskReserveBytes();
+    long free = resources.freeBytes();
     if (bytes > 0 && bytes > free) {
       throw new IOException(
           String.format(
@@ -339,44 +332,29 @@ public final class ImportSteps {
     answer.setIsEmpty(trial.isEmpty()).setLoaded(loaded);
   }
 
-  /** Gives a replica the state as if it had received it from another one. Rule G30. */
-  private CompletableFuture<Void> install(Group group, StagedState state, FirstState chosen) {
-    Membership founding = group.view().founding();
-    GroupImage image =
-        new GroupImage(
-            1,
-            founding,
-            founding,
-            null,
-            Ballot.ZERO,
-            new TreeMap<>(),
-            0,
-            new MachineVersions(
-                new TreeMap<>(chosen.getVersionsMap()),
-                Maps.transformValues(
-                    chosen.getDescriptionsMap(),
-                    bytes -> TypeDescription.ofBytes(bytes.toByteArray()))),
-            0,
-            false);
-    return CompletableFuture.runAsync(
-        () -> {
-          GroupCheckpoints kept = Objects.requireNonNull(group.checkpoints());
-          if (!group.equals(groups.getUnlessClosed(group.id())) || !group.view().awaitsState()) {
-            return;
-          }
-          try {
-            if (kept.newest() == 0) {
-              state.sealIn(kept, group.options().machines(), image.encode());
-              log.info("Group {}: it begins with an imported state.", kept.label());
-            }
-          } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-          }
-          if (kept.newest() == 1) {
-            group.groupLoop().post(new Event.Install(0, image, OptionalInt.empty()));
-          }
-        },
-        resources.loops().ofCheckpoints(group.id()));
+  /**
+   * Gives a replica the state as if it had received it from another one. Rule G30. Thread: the loop
+   * of its checkpoints.
+   */
+  private void install(Group group, StagedState state, FirstState chosen) throws IOException {
+    GroupCheckpoints kept = Objects.requireNonNull(group.checkpoints());
+    if (!group.equals(groups.getUnlessClosed(group.id())) || !group.view().awaitsState()) {
+      return;
+    }
+    MachineVersions versions =
+        new MachineVersions(
+            new TreeMap<>(chosen.getVersionsMap()),
+            Maps.transformValues(
+                chosen.getDescriptionsMap(),
+                bytes -> TypeDescription.ofBytes(bytes.toByteArray())));
+    GroupImage image = GroupImage.ofFounders(1, group.view().founding(), 0, versions);
+    if (kept.newest() == 0) {
+      state.sealIn(kept, group.options().machines(), image.encode());
+      log.info("Group {}: it begins with an imported state.", kept.label());
+    }
+    if (kept.newest() == 1) {
+      group.groupLoop().post(new Event.Install(0, image, OptionalInt.empty()));
+    }
   }
 
   /* The files of callers that have gone. */
@@ -393,18 +371,15 @@ public final class ImportSteps {
 
   private void whenUnusedFor(Duration time, Runnable action) {
     long used = usedAt;
-    resources
-        .loops()
-        .slowTasks()
-        .at(
-            used + time.toNanos(),
-            () -> {
-              if (used == usedAt) {
-                action.run();
-              } else {
-                whenUnusedFor(time, action);
-              }
-            });
+    Runnable check =
+        () -> {
+          if (used == usedAt) {
+            action.run();
+          } else {
+            whenUnusedFor(time, action);
+          }
+        };
+    resources.loops().slowTasks().at(used + time.toNanos(), check);
   }
 
   private void expireMachines() {

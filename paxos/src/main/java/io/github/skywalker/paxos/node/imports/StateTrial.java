@@ -17,7 +17,6 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.LoadedFiles;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
-import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.MemoryAlarm;
@@ -52,9 +51,11 @@ final class StateTrial {
 
   private final NodeResources resources;
   private final ImportHeap heap;
+
+  /** Names the group in the heap. */
   private final String key;
+
   private final Collection<Group> open;
-  private final Disk disk;
   private final StagedState state;
   private final List<Item> files;
   private final Map<Integer, Integer> versions = new TreeMap<>();
@@ -62,7 +63,6 @@ final class StateTrial {
   private final LoadedFiles.Builder loaded = LoadedFiles.newBuilder();
   private boolean isEmpty = true;
 
-  /** Creates the trial of a state for a group, which has the given key in the heap. */
   StateTrial(
       NodeResources resources,
       ImportHeap heap,
@@ -74,12 +74,10 @@ final class StateTrial {
     this.heap = heap;
     this.key = key;
     this.open = open;
-    this.disk = state.disk();
     this.state = state;
     this.files = files;
   }
 
-  /** The versions of the machines that have loaded the state. */
   Map<Integer, Integer> versions() {
     return versions;
   }
@@ -144,7 +142,7 @@ final class StateTrial {
       return supplier.create();
     }
     Path scratch = GroupCheckpoints.machineDirectory(state.scratch(), running.machineId());
-    disk.createDirectories(scratch);
+    state.disk().createDirectories(scratch);
     return supplier
         .createIn(scratch)
         .orElseThrow(() ->
@@ -155,7 +153,7 @@ final class StateTrial {
   }
 
   private void deleteScratch() throws IOException {
-    DurableFiles.deleteTreeIfExists(disk, state.scratch());
+    DurableFiles.deleteTreeIfExists(state.disk(), state.scratch());
   }
 
   /** Tries the state with the machines that a type creates for a group that never exists. */
@@ -220,7 +218,7 @@ final class StateTrial {
     }
     for (Item file : files) { // A machine may link only the files that it never changes.
       Path path = state.files().resolve(file.name());
-      if (disk.exists(path) && disk.hasOtherNames(path)) {
+      if (state.disk().exists(path) && state.disk().hasOtherNames(path)) {
         loaded.putImmutable(file.name(), file.crc());
       }
     }
@@ -291,7 +289,8 @@ final class StateTrial {
 
   /** A capture may copy the state. */
   private boolean hasRoomForCheckpoint(long bytes) throws IOException {
-    return disk.usableBytes(state.directory()) - resources.options().diskReserveBytes() >= bytes
+    return state.disk().usableBytes(state.directory()) - resources.options().diskReserveBytes()
+            >= bytes
         && heap.hasRoomFor(bytes);
   }
 
@@ -330,14 +329,14 @@ final class StateTrial {
   }
 
   private void requireUnchanged() throws IOException {
-    List<Item> now = StateFiles.list(disk, state.files());
+    List<Item> now = StateFiles.list(state.disk(), state.files());
     boolean isSame = now.size() == files.size();
     for (int i = 0; isSame && i < files.size(); i++) {
       Item before = files.get(i);
       isSame =
           now.get(i).equals(new Item(before.name(), before.size(), 0))
               && (loaded.containsImmutable(before.name())
-                  || StateFiles.read(disk, state.files(), before.name()).equals(before));
+                  || StateFiles.read(state.disk(), state.files(), before.name()).equals(before));
     }
     if (!isSame) {
       throw new UnfitException(

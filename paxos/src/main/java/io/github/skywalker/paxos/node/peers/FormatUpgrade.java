@@ -6,7 +6,10 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
+import io.github.skywalker.paxos.runtime.Completions;
+import io.github.skywalker.paxos.runtime.Inquiries;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.StartRecord;
@@ -14,19 +17,16 @@ import io.github.skywalker.proto.Upgrade;
 import io.github.skywalker.proto.UpgradeAnswer;
 import io.github.skywalker.proto.UpgradeStep;
 import io.github.skywalker.storage.node.NodeDirectory;
-import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,26 +56,24 @@ public final class FormatUpgrade {
 
   private static final Logger log = LoggerFactory.getLogger(FormatUpgrade.class);
 
-  private final Member self;
-  private final Labels labels;
+  private final NodeResources resources;
   private final NodeDirectory directory;
   private final PeerAdmission peerAdmission;
   private final RunLoop loop;
-  private final Clock clock;
-  private final Executor callbacks;
 
   private final Network network;
   private final OpenCalls openCalls;
   private final PeerDirectory peers;
   private final Collection<ReadOnlyGroup> groups;
   private final IntPredicate isLost;
+  private final Inquiries<UpgradeAnswer> inquiries;
 
-  /** The call that this node is carrying out; null if there is none. */
-  private @Nullable Call present;
+  /** The calls that wait for the present run of the steps. */
+  private final List<CompletableFuture<Formats>> callers = new ArrayList<>();
 
-  private long calls;
+  /** The other nodes that this run has found. */
+  private final Map<Integer, Member> nodes = new TreeMap<>();
 
-  /** Creates the upgrade of a node, with a view of its open groups. */
   public FormatUpgrade(
       NodeResources resources,
       PeerAdmission peerAdmission,
@@ -84,18 +82,16 @@ public final class FormatUpgrade {
       PeerDirectory peers,
       Collection<ReadOnlyGroup> groups,
       IntPredicate isLost) {
-    this.self = resources.options().self();
-    this.labels = resources.labels();
+    this.resources = resources;
     this.directory = resources.storage().directory();
     this.peerAdmission = peerAdmission;
     this.loop = resources.loops().background();
-    this.clock = resources.clock();
-    this.callbacks = resources.loops().callbacks();
     this.network = network;
     this.openCalls = openCalls;
     this.peers = peers;
     this.groups = groups;
     this.isLost = isLost;
+    this.inquiries = new Inquiries<>(loop, resources.clock(), resources.storage().boot());
   }
 
   /** Returns the formats that this node uses and can read. Thread: any. */
@@ -113,14 +109,12 @@ public final class FormatUpgrade {
   }
 
   private void begin(CompletableFuture<Formats> answer) {
-    if (present != null) {
-      present.futures.add(answer);
-      return;
+    callers.add(answer);
+    if (callers.size() == 1) {
+      nodes.clear();
+      peers.nodesOf(groups).forEach(this::add);
+      ask(UpgradeStep.ASK);
     }
-    Call call = new Call();
-    present = call;
-    call.futures.add(answer);
-    call.begin(UpgradeStep.ASK);
   }
 
   /** Receives a question or an answer of another node. Thread: any. */
@@ -128,8 +122,8 @@ public final class FormatUpgrade {
     loop.execute(() -> {
       if (message.hasUpgrade()) {
         answer(from, message.getUpgrade());
-      } else if (present != null) {
-        present.answered(from, message.getUpgradeAnswer());
+      } else {
+        inquiries.received(from, message.getUpgradeAnswer().getCall(), message.getUpgradeAnswer());
       }
     });
   }
@@ -137,25 +131,27 @@ public final class FormatUpgrade {
   private void answer(int from, Upgrade asked) {
     UpgradeAnswer.Builder answer =
         UpgradeAnswer.newBuilder().setCall(asked.getCall()).setStepValue(asked.getStepValue());
-    int format = asked.getFormat();
-    if (format > NodeDirectory.NEWEST_FORMAT) {
-      answer.setRefusal("this version does not know format " + format);
-      send(from, Envelope.newBuilder().setUpgradeAnswer(answer).build());
-      return;
-    }
     try {
-      switch (asked.getStep()) {
-        case ASK ->
-            peers.nodesOf(groups).forEach(node -> answer.addNodes(MessageCodec.write(node)));
-        case PREPARE -> directory.useFormat(format);
-        case FINISH -> finish(format);
-        case NO_STEP, UNRECOGNIZED -> answer.setRefusal("this version does not know the step");
-      }
+      carryOut(asked, answer);
     } catch (IOException failed) {
       answer.setRefusal(
           "its data directory cannot be written: " + ExceptionText.rawMessage(failed));
     }
     send(from, Envelope.newBuilder().setUpgradeAnswer(answer).build());
+  }
+
+  private void carryOut(Upgrade asked, UpgradeAnswer.Builder answer) throws IOException {
+    int format = asked.getFormat();
+    if (format > NodeDirectory.NEWEST_FORMAT) {
+      answer.setRefusal("this version does not know format " + format);
+      return;
+    }
+    switch (asked.getStep()) {
+      case ASK -> peers.nodesOf(groups).forEach(node -> answer.addNodes(MessageCodec.write(node)));
+      case PREPARE -> directory.useFormat(format);
+      case FINISH -> finish(format);
+      case NO_STEP, UNRECOGNIZED -> answer.setRefusal("this version does not know the step");
+    }
   }
 
   private void finish(int format) throws IOException {
@@ -169,154 +165,116 @@ public final class FormatUpgrade {
     network.send(node, Network.Lane.PROMPT, message);
   }
 
-  /** One run of the three steps. Calls that begin meanwhile join it. */
-  private final class Call {
-    /** Identifies the answers to this call, also after a restart of this node. */
-    private final long id = directory.start() + ++calls;
-
-    private final List<CompletableFuture<Formats>> futures = new ArrayList<>();
-    private final Map<Integer, Member> nodes = new TreeMap<>();
-
-    private final TreeSet<Integer> pending = new TreeSet<>();
-    private UpgradeStep step = UpgradeStep.ASK;
-    private long until;
-    private boolean ended;
-
-    void begin(UpgradeStep next) {
-      step = next;
-      until = clock.nanos() + STEP_NANOS;
-      if (next == UpgradeStep.ASK) {
-        peers.nodesOf(groups).forEach(this::add);
-      } else {
-        pending.addAll(nodes.keySet());
-      }
-      ask();
+  private void add(Member member) {
+    if (member.nodeId() != resources.nodeId() && !isLeftOut(member.nodeId())) {
+      nodes.putIfAbsent(member.nodeId(), member);
     }
+  }
 
-    private void add(Member member) {
-      int id = member.nodeId();
-      if (id != self.nodeId() && !isLeftOut(id) && nodes.putIfAbsent(id, member) == null) {
-        pending.add(id);
-      }
-    }
+  /** A node that is cut off takes all ephemeral ones for lost, and must not finalize alone. */
+  private boolean isLeftOut(int node) {
+    return isLost.test(node)
+        && groups.stream()
+            .map(ReadOnlyGroup::membership)
+            .filter(members -> members.contains(node))
+            .allMatch(members ->
+                members.members().stream().filter(each -> !isLost.test(each.nodeId())).count()
+                    >= members.majority());
+  }
 
-    /** A node that is cut off takes all ephemeral ones for lost, and must not finalize alone. */
-    private boolean isLeftOut(int node) {
-      return isLost.test(node)
-          && groups.stream()
-              .map(ReadOnlyGroup::membership)
-              .filter(members -> members.contains(node))
-              .allMatch(members ->
-                  members.members().stream().filter(each -> !isLost.test(each.nodeId())).count()
-                      >= members.majority());
-    }
-
-    /** Asks the nodes that have not answered, until all have or the time is over. */
-    private void ask() {
-      if (ended) {
-        return;
-      }
-      if (pending.isEmpty()) {
-        advance();
-        return;
-      }
-      for (int node : pending) {
-        StartRecord start = peerAdmission.startOf(node);
-        if (start != null && start.getNewestFormat() < NodeDirectory.NEWEST_FORMAT) {
-          end(
-              String.format(
-                  "node %s runs a version that reads formats up to %s: upgrade that node first",
-                  labels.ofNode(node), start.getNewestFormat()));
-          return;
-        }
-        if (start != null) {
-          Upgrade.Builder question =
-              Upgrade.newBuilder().setCall(id).setStep(step).setFormat(NodeDirectory.NEWEST_FORMAT);
-          send(node, Envelope.newBuilder().setUpgrade(question).build());
-        }
-      }
-      if (until - clock.nanos() <= 0) {
-        end(
-            "no answer from "
-                + pending.stream().map(nodes::get).toList()
-                + ": start these nodes first");
-        return;
-      }
-      UpgradeStep asked = step;
-      loop.at(
-          clock.nanos() + RETRY_NANOS,
-          () -> {
-            if (step == asked) {
-              ask();
-            }
-          });
-    }
-
-    void answered(int from, UpgradeAnswer answer) {
-      if (ended || answer.getCall() != id || answer.getStep() != step || !pending.remove(from)) {
-        return;
-      }
-      if (!answer.getRefusal().isEmpty()) {
-        end("node " + labels.ofNode(from) + " refuses: " + answer.getRefusal());
-        return;
-      }
-      List<Member> named;
-      try {
-        named = PeerDirectory.read(answer.getNodesList());
-      } catch (IllegalArgumentException malformed) {
-        end(
-            String.format(
-                "node %s has sent a malformed member: %s",
-                labels.ofNode(from), malformed.getMessage()));
-        return;
-      }
-      named.forEach(this::addNamed);
-
-      if (pending.isEmpty()) {
-        advance();
-      }
-    }
-
-    private void addNamed(Member member) {
-      if (member.nodeId() != self.nodeId() && !nodes.containsKey(member.nodeId())) {
-        network.know(member);
-        add(member);
-      }
-    }
-
-    private void advance() {
-      try {
-        switch (step) {
-          case ASK -> begin(UpgradeStep.PREPARE);
-          case PREPARE -> {
-            finish(NodeDirectory.NEWEST_FORMAT);
-            begin(UpgradeStep.FINISH);
+  /** Asks all nodes, until all have answered, one is too old, or the time is over. */
+  private void ask(UpgradeStep step) {
+    Upgrade.Builder question =
+        Upgrade.newBuilder().setStep(step).setFormat(NodeDirectory.NEWEST_FORMAT);
+    inquiries.ask(
+        () -> tooOldNode() == null ? nodes.keySet() : Set.of(),
+        (node, id) -> {
+          if (peerAdmission.startOf(node) != null) {
+            send(node, Envelope.newBuilder().setUpgrade(question.setCall(id)).build());
           }
-          case FINISH, NO_STEP, UNRECOGNIZED -> end(null);
-        }
+        },
+        Inquiries.Timing.repeated(STEP_NANOS, RETRY_NANOS),
+        result -> answered(step, result.answers()));
+  }
+
+  /** Describes a node that does not know the newest format; null if there is none. */
+  private @Nullable String tooOldNode() {
+    for (int node : nodes.keySet()) {
+      StartRecord start = peerAdmission.startOf(node);
+      if (start != null && start.getNewestFormat() < NodeDirectory.NEWEST_FORMAT) {
+        return String.format(
+            "node %s runs a version that reads formats up to %s: upgrade that node first",
+            resources.labels().ofNode(node), start.getNewestFormat());
+      }
+    }
+    return null;
+  }
+
+  private void answered(UpgradeStep step, Map<Integer, UpgradeAnswer> answers) {
+    if (step == UpgradeStep.FINISH) {
+      end(null); // A node that has missed the last step learns of it at its next connection.
+      return;
+    }
+    String obstacle = obstacleIn(answers);
+    if (obstacle != null) {
+      end(obstacle);
+    } else if (step == UpgradeStep.ASK) {
+      ask(addNamed(answers.values()) ? UpgradeStep.ASK : UpgradeStep.PREPARE);
+    } else {
+      try {
+        finish(NodeDirectory.NEWEST_FORMAT);
+        ask(UpgradeStep.FINISH);
       } catch (IOException failed) {
         end("the data directory cannot be written: " + ExceptionText.rawMessage(failed));
       }
     }
+  }
 
-    private void end(@Nullable String why) {
-      ended = true;
-      // A node that has missed the last step learns of it at its next connection.
-      String refusal = step == UpgradeStep.FINISH ? null : why;
-      present = null;
-      List<CompletableFuture<Formats>> all = List.copyOf(futures);
-      futures.clear();
-      callbacks.execute(() -> {
-        for (CompletableFuture<Formats> future : all) {
-          if (refusal == null) {
-            future.complete(formats());
-          } else {
-            future.completeExceptionally(
-                new NodeException(
-                    Status.UNAVAILABLE, "The upgrade cannot be finalized: " + refusal));
-          }
-        }
-      });
+  /** Returns why the answers do not allow the next step; null if they do. */
+  private @Nullable String obstacleIn(Map<Integer, UpgradeAnswer> answers) {
+    for (Map.Entry<Integer, UpgradeAnswer> each : answers.entrySet()) {
+      String node = "node " + resources.labels().ofNode(each.getKey());
+      if (!each.getValue().getRefusal().isEmpty()) {
+        return node + " refuses: " + each.getValue().getRefusal();
+      }
+      try {
+        var _ = Members.read(each.getValue().getNodesList());
+      } catch (IllegalArgumentException malformed) {
+        return node + " has sent a malformed member: " + malformed.getMessage();
+      }
     }
+    List<Member> silent =
+        nodes.values().stream().filter(each -> !answers.containsKey(each.nodeId())).toList();
+    String tooOld = tooOldNode();
+    return tooOld != null || silent.isEmpty()
+        ? tooOld
+        : "no answer from " + silent + ": start these nodes first";
+  }
+
+  /** Adds the nodes in some answers. Returns whether any must be asked, too. */
+  private boolean addNamed(Collection<UpgradeAnswer> answers) {
+    int before = nodes.size();
+    for (UpgradeAnswer answer : answers) {
+      for (Member member : Members.read(answer.getNodesList())) {
+        if (member.nodeId() != resources.nodeId() && !nodes.containsKey(member.nodeId())) {
+          network.know(member);
+          add(member);
+        }
+      }
+    }
+    return nodes.size() > before;
+  }
+
+  private void end(@Nullable String why) {
+    NodeException refusal =
+        why == null
+            ? null
+            : new NodeException(Status.UNAVAILABLE, "The upgrade cannot be finalized: " + why);
+    List<CompletableFuture<Formats>> all = List.copyOf(callers);
+    callers.clear();
+    resources
+        .loops()
+        .callbacks()
+        .execute(() -> all.forEach(each -> Completions.complete(each, formats(), refusal)));
   }
 }

@@ -1,18 +1,14 @@
 package io.github.skywalker.paxos.node.peers;
 
-import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.RefusalKind;
-import io.github.skywalker.storage.node.NodeDirectory;
-import io.github.skywalker.util.Labels;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,41 +22,20 @@ public final class OwnExclusion {
 
   private static final Logger log = LoggerFactory.getLogger(OwnExclusion.class);
 
-  private final int self;
-  private final Labels labels;
-  private final Path path;
+  private final NodeResources resources;
+  private final NodeOptions options;
   private final ExclusionReasons reasons;
-  private final NodeDirectory directory;
   private final Collection<Group> groups;
-  private final Executor background;
-  private final NodeObserver observer;
-  private final IntPredicate knownFollowers;
   private final AtomicReference<@Nullable String> reason = new AtomicReference<>();
   private final CompletableFuture<Void> excluded = new CompletableFuture<>();
 
-  /**
-   * Creates the object before the network opens.
-   *
-   * @param groups a view of the groups that are open on the node
-   * @param background the loop that writes to the data directory
-   */
-  public OwnExclusion(
-      NodeOptions options,
-      NodeDirectory directory,
-      Collection<Group> groups,
-      Executor background,
-      Labels labels)
-      throws IOException {
-    this.self = options.self().nodeId();
-    this.labels = labels;
-    this.path = options.dataDirectory().toAbsolutePath().normalize();
+  /** Creates the object before the network opens, with a view of the open groups. */
+  public OwnExclusion(NodeResources resources, Collection<Group> groups) throws IOException {
+    this.resources = resources;
+    this.options = resources.options();
     this.reasons = new ExclusionReasons(options);
-    this.directory = directory;
     this.groups = groups;
-    this.background = background;
-    this.observer = options.observer();
-    this.knownFollowers = options.knownFollowers();
-    String stored = directory.exclusion();
+    String stored = resources.storage().directory().exclusion();
     if (stored != null) {
       exclude(stored);
     }
@@ -68,12 +43,12 @@ public final class OwnExclusion {
 
   /** Runs a task in the background as soon as the node is excluded. */
   public void whenExcluded(Runnable task) {
-    var _ = excluded.thenRunAsync(task, background);
+    var _ = excluded.thenRunAsync(task, resources.loops().background());
   }
 
   /** Called when another node has refused a connection of this one. */
   void refused(RefusalKind kind, int by) {
-    exclude(reasons.reason(kind, labels.ofNode(self), path, labels.ofNode(by)));
+    exclude(reasons.reason(kind, resources.selfLabel(), path(), resources.labels().ofNode(by)));
   }
 
   /**
@@ -83,17 +58,17 @@ public final class OwnExclusion {
    * reason is stored, because after a restart this node would again serve until that node calls.
    */
   void replaced(int by) {
-    if (directory.hasPeers()
+    if (resources.storage().directory().hasPeers()
         && groups.stream().noneMatch(group -> group.readOnly().isSoleMember())) {
       return;
     }
-    if (knownFollowers.test(by)) {
+    if (options.knownFollowers().test(by)) {
       return;
     }
-    String why = reasons.replaced(labels.ofNode(self), path, labels.ofNode(by));
+    String why = reasons.replaced(resources.selfLabel(), path(), resources.labels().ofNode(by));
     if (exclude(why)) {
-      observer.refusedBy("node " + by, PeerAdmission.OTHER_DIRECTORY);
-      background.execute(() -> store(why));
+      options.observer().refusedBy("node " + by, PeerAdmission.OTHER_DIRECTORY);
+      resources.loops().background().execute(() -> store(why));
     }
   }
 
@@ -102,17 +77,18 @@ public final class OwnExclusion {
    * cannot continue an earlier cluster then, so its calls exclude no other node.
    */
   boolean isKnownFollower() {
-    return knownFollowers.test(self)
+    int self = resources.nodeId();
+    return options.knownFollowers().test(self)
         && groups.stream().noneMatch(group -> group.readOnly().membership().contains(self));
   }
 
   private void store(String why) {
     try {
-      directory.noteExclusion(why);
+      resources.storage().directory().noteExclusion(why);
     } catch (IOException failed) {
       log.error(
           "The exclusion of node {} cannot be stored. Do not start it again.",
-          labels.ofNode(self),
+          resources.selfLabel(),
           failed);
     }
   }
@@ -124,7 +100,7 @@ public final class OwnExclusion {
     }
     log.error(
         "Node {} halts all its groups, because another node has excluded it: {}.",
-        labels.ofNode(self),
+        resources.selfLabel(),
         why);
     groups.forEach(group -> group.shutdown().leave(why));
     excluded.complete(null);
@@ -134,5 +110,9 @@ public final class OwnExclusion {
   /** Returns the reason for which this node must not take part any more; null if it may. */
   public @Nullable String reason() {
     return reason.get();
+  }
+
+  private Path path() {
+    return options.dataDirectory().toAbsolutePath().normalize();
   }
 }

@@ -316,7 +316,7 @@ public final class PeerAdmission implements Admission {
           "its version reads formats up to "
               + start.getNewestFormat()
               + ", and node "
-              + resources.labels().ofNode(resources.nodeId())
+              + resources.selfLabel()
               + " uses format "
               + finalized
               + ": start it with a version that reads this format. All founders of a cluster need"
@@ -472,14 +472,10 @@ public final class PeerAdmission implements Admission {
         changed.put(node, new PeerRecord(known.dataId(), known.start(), batch));
       }
     }
-    if (!changed.isEmpty()) {
-      note(changed);
-    }
-  }
-
-  private void note(Map<Integer, PeerRecord> changed) {
     try {
-      directory.notePeers(changed);
+      if (!changed.isEmpty()) {
+        directory.notePeers(changed);
+      }
     } catch (IOException failed) {
       log.warn(
           "The reported batches of the peers cannot be stored. The data directory keeps the earlier"

@@ -11,11 +11,11 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.Network.AddressSource;
-import io.github.skywalker.paxos.controllers.health.ReportCodec;
 import io.github.skywalker.paxos.group.GroupMembers;
 import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
 import io.github.skywalker.paxos.runtime.changes.Tally;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec;
 import io.github.skywalker.proto.ClusterNews;
 import io.github.skywalker.proto.ClusterWanted;
@@ -135,17 +135,14 @@ public final class PeerDirectory {
     this.longestPauseNanos = longestPauseNanos;
   }
 
-  /** Called when a node was connected. */
   public void connected(Member node) {
     connected.put(node.nodeId(), node);
   }
 
-  /** Called when a node is no longer connected. */
   public void disconnected(int node) {
     connected.remove(node);
   }
 
-  /** Called when a group was removed from this node. */
   public void forget(int group) {
     newest.remove(group);
   }
@@ -305,7 +302,6 @@ public final class PeerDirectory {
         .forEach(node -> network.send(node, Network.Lane.PROMPT, question));
   }
 
-  /** Receives a message from another node. */
   public void received(GroupMembers group, int from, Envelope message)
       throws MessageCodec.MalformedMessageException {
     if (message.hasClusterWanted()) {
@@ -329,10 +325,10 @@ public final class PeerDirectory {
   private void learn(GroupMembers group, int from, ClusterNews news)
       throws MessageCodec.MalformedMessageException {
     Membership told;
-    List<Member> followers = new ArrayList<>();
+    List<Member> followers;
     try {
-      told = new Membership(news.getVersion(), new TreeSet<>(read(news.getMembersList())));
-      followers.addAll(read(news.getFollowersList()));
+      told = new Membership(news.getVersion(), new TreeSet<>(Members.read(news.getMembersList())));
+      followers = Members.read(news.getFollowersList());
     } catch (IllegalArgumentException malformed) {
       throw new MessageCodec.MalformedMessageException(
           "a malformed CLUSTER_NEWS: " + malformed.getMessage(), malformed);
@@ -360,14 +356,5 @@ public final class PeerDirectory {
         network.know(follower, AddressSource.PEERS);
       }
     }
-  }
-
-  /**
-   * Decodes members.
-   *
-   * @throws IllegalArgumentException if one is malformed
-   */
-  static List<Member> read(List<io.github.skywalker.proto.Member> members) {
-    return members.stream().map(ReportCodec::read).toList();
   }
 }

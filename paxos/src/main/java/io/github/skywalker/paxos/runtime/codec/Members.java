@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos.managed.catalog;
+package io.github.skywalker.paxos.runtime.codec;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
@@ -35,6 +35,11 @@ public final class Members {
     return new Member(member.getNode(), member.getHost(), member.getPort());
   }
 
+  /** Like {@link #read(io.github.skywalker.proto.Member)}. */
+  public static List<Member> read(List<io.github.skywalker.proto.Member> members) {
+    return members.stream().map(Members::read).toList();
+  }
+
   public static boolean isValid(io.github.skywalker.proto.Member member) {
     return member.getNode() >= 1
         && !member.getHost().isBlank()
@@ -48,7 +53,7 @@ public final class Members {
   }
 
   /** Returns the first row of a node in the catalog. */
-  static CatalogNode.Builder rowOf(PlacedNode node) {
+  public static CatalogNode.Builder rowOf(PlacedNode node) {
     return CatalogNode.newBuilder()
         .setMember(node.getMember())
         .setZone(node.getZone())
