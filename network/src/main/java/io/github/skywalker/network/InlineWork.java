@@ -210,7 +210,7 @@ final class InlineWork {
     return hasGuests();
   }
 
-  private synchronized boolean hasGuests() {
+  synchronized boolean hasGuests() {
     return !guests.isEmpty() || !offered.isEmpty();
   }
 

@@ -34,6 +34,9 @@ final class ResumingEventLoop extends SingleThreadIoEventLoop implements InlineW
   /** Whether the loop must not wait for its sockets at present. */
   private boolean polls;
 
+  /** Whether the last pass has left the sockets out. Two passes in a row never do. */
+  private boolean hasSkippedSockets;
+
   ResumingEventLoop(
       ThreadFactory threads, IoHandlerFactory sockets, long pollNanos, InlineWork inline) {
     super(
@@ -70,8 +73,15 @@ final class ResumingEventLoop extends SingleThreadIoEventLoop implements InlineW
     if (hasTasks()) {
       inline.wakeGuests();
     }
-    // The standby thread may have taken the wake-up for a shutdown.
-    int handled = inline.runGuest() || isShuttingDown() ? checkSockets() : serveSockets();
+    boolean hadGuests = inline.hasGuests();
+    boolean hasGuests = hadGuests && inline.runGuest();
+    // The result of a guest, such as a vote or a reply, leaves before the next look at the sockets.
+    hasSkippedSockets = hadGuests && !hasSkippedSockets && hasTasks();
+    int handled = 0;
+    if (!hasSkippedSockets) {
+      // The standby thread may have taken the wake-up for a shutdown.
+      handled = hasGuests || isShuttingDown() ? checkSockets() : serveSockets();
+    }
     tasksSince = System.nanoTime();
     return handled;
   }
