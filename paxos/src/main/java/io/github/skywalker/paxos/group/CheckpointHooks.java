@@ -7,6 +7,7 @@ import io.github.skywalker.paxos.group.checkpoint.CheckpointChecks;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointFetcher;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointLoader;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointPins;
+import io.github.skywalker.paxos.group.checkpoint.CheckpointReceiver;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointSender;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointTransport;
@@ -115,7 +116,17 @@ record CheckpointHooks(
 
   @Override
   public CheckpointFetcher newFetcher() {
-    FetchingGroup group = new FetchingGroup(context, services, status, life, applier, core);
+    CheckpointReceiver group =
+        new CheckpointReceiver(
+            context,
+            status,
+            life,
+            applier,
+            services.resources().storage().log(),
+            services.peers().grants(),
+            services.peers().facts()::isUp,
+            () -> services.facts().predecessorOf(context.node(), context.options().id()),
+            core);
     long retryNanos = context.options().retryPeriod().toNanos();
     return new CheckpointFetcher(group, kept, services.peers().checkpoints(), retryNanos);
   }

@@ -317,16 +317,14 @@ public final class NewMachines {
         return null;
       }
     }
-    return "machine "
-        + machine
-        + " is new in group "
-        + labels.ofGroup(group)
-        + ", and takes no proposals until all members have it. "
-        + (without.isEmpty()
+    String obstacle =
+        without.isEmpty()
             ? "This node does not know the members yet"
             : "Nodes "
                 + labels.ofNodes(without)
                 + " do not have it, or have not been connected since this node was started. Start"
-                + " them with the machine in the options of the group");
+                + " them with the machine in the options of the group";
+    return "machine %s is new in group %s, and takes no proposals until all members have it. %s"
+        .formatted(machine, labels.ofGroup(group), obstacle);
   }
 }

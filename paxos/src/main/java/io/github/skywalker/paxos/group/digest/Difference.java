@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,7 +43,7 @@ record Difference(
     SortedSet<Integer> machines = new TreeSet<>();
     all.forEach(each -> machines.addAll(each.digests().keySet()));
     for (int machine : machines) {
-      Map<ByteString, SortedSet<Integer>> sets = new TreeMap<>(ORDER);
+      Map<ByteString, SortedSet<Integer>> sets = new HashMap<>();
       for (NodeDigests each : all) {
         ByteString digest = each.digests().get(machine);
         if (digest != null) {
@@ -55,9 +56,6 @@ record Difference(
     }
     return null;
   }
-
-  private static final Comparator<ByteString> ORDER =
-      ByteString.unsignedLexicographicalComparator();
 
   private static Difference of(
       int machine,
@@ -99,33 +97,26 @@ record Difference(
 
   /** Returns the explanation and the remedy for the log. */
   String explanation(Labels labels) {
-    StringBuilder text = new StringBuilder();
-    if (isDecided) {
-      text.append("Nodes ")
-          .append(labels.ofNodes(nodes.get(0)))
-          .append(", a majority of the members, have equal states; nodes ")
-          .append(labels.ofNodes(suspects()))
-          .append(" differ from them.");
-    } else {
-      text.append("These nodes have equal states: ")
-          .append(nodes.stream().map(labels::ofNodes).toList())
-          .append(". None is a majority.");
-    }
+    List<String> sets = nodes.stream().map(each -> String.valueOf(labels.ofNodes(each))).toList();
+    String text =
+        isDecided
+            ? "Nodes %s, a majority of the members, have equal states; nodes %s differ from them."
+                .formatted(sets.getFirst(), labels.ofNodes(suspects()))
+            : "These nodes have equal states: " + sets + ". None is a majority.";
     if (!versions.isEmpty()) {
-      text.append(" The nodes run different versions of the code: ").append(versions).append('.');
+      text += " The nodes run different versions of the code: " + versions + ".";
     }
     if (!loaded.isEmpty()) {
-      text.append(" Nodes ")
-          .append(labels.ofNodes(loaded))
-          .append(
-              " have loaded a checkpoint since their start, so the fault may also be in the code")
-          .append(" that writes and loads checkpoints.");
+      text +=
+          " Nodes "
+              + labels.ofNodes(loaded)
+              + " have loaded a checkpoint since their start, so the fault may also be in the code"
+              + " that writes and loads checkpoints.";
     }
-    text.append(
-        " A machine may depend only on its values, not on clocks, random numbers or the order of a"
-            + " hash table. A majority can be wrong too, so all states are kept. Correct the"
-            + " machine, see \"skywalker dispute GROUP\", and name the right state with \"skywalker"
-            + " resolve-dispute GROUP NODE\".");
-    return text.toString();
+    return text
+        + " A machine may depend only on its values, not on clocks, random numbers or the order of"
+        + " a hash table. A majority can be wrong too, so all states are kept. Correct the machine,"
+        + " see \"skywalker dispute GROUP\", and name the right state with \"skywalker"
+        + " resolve-dispute GROUP NODE\".";
   }
 }

@@ -46,11 +46,6 @@ public final class DigestWork {
     return schedule.new Rounds();
   }
 
-  /** See {@link DigestSchedule.Rounds#take}. */
-  synchronized boolean take(DigestSchedule.Rounds rounds, long round, boolean isComputing) {
-    return rounds.take(round, isComputing, clock.nanos());
-  }
-
   /** Calls the schedule, or the rounds of a group, with the present time. */
   synchronized <T> T now(LongFunction<T> call) {
     return call.apply(clock.nanos());

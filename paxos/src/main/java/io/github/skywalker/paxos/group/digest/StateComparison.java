@@ -164,7 +164,7 @@ public final class StateComparison {
    */
   public synchronized boolean takes(int group, long round) {
     GroupDigests known = of(group);
-    return computing.take(known.rounds, round, known.isComputing());
+    return computing.now(now -> known.rounds.take(round, known.isComputing(), now));
   }
 
   private synchronized GroupDigests of(int group) {

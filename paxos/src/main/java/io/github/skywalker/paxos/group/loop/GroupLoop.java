@@ -172,7 +172,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
    */
   public void replay(List<Outcome> outcomes, boolean machinesTrusted) {
     outcomeHandler.trustMachines(machinesTrusted);
-    outcomes.forEach(outcome -> outcome.to(outcomeHandler));
+    outcomes.forEach(outcomeHandler::carryOut);
     outcomeHandler.trustMachines(false);
     if (unapplied.limit(replica.state(), options.maxUnappliedBytes())) {
       unapplied.setReadableUpTo(replica.chosenUpTo());
@@ -429,7 +429,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
   @NotInlined
   private void tell(Ready ready) {
     for (Outcome next = ready.pollOutcome(); next != null; next = ready.pollOutcome()) {
-      next.to(outcomeHandler);
+      outcomeHandler.carryOut(next);
     }
   }
 

@@ -14,6 +14,7 @@ import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.Captures;
 import io.github.skywalker.machine.FirstResult;
+import io.github.skywalker.machine.FirstResult.Refusal;
 import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.paxos.group.proposals.Proposals;
@@ -23,7 +24,6 @@ import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.paxos.group.status.ReplicaStatus;
 import io.github.skywalker.paxos.group.survey.Comparisons;
 import io.github.skywalker.paxos.protocol.core.Event;
-import io.github.skywalker.paxos.protocol.heartbeats.Shortages;
 import io.github.skywalker.paxos.protocol.life.Setup;
 import io.github.skywalker.paxos.protocol.life.StateFault;
 import io.github.skywalker.paxos.runtime.GroupContext;
@@ -62,7 +62,6 @@ public final class MachineResults implements ApplyListener {
   private final GroupContext context;
   private final GroupOptions options;
   private final ReplicaStatus status;
-  private final Shortages shortages;
   private final boolean isEphemeral;
   private final NodeServices services;
   private final Host host;
@@ -101,7 +100,6 @@ public final class MachineResults implements ApplyListener {
     this.isEphemeral =
         services.resources().options().managed().filter(ManagedOptions::ephemeral).isPresent();
     this.status = status;
-    this.shortages = services.peers().shortages();
     this.services = services;
     this.host = host;
     this.core = core;
@@ -173,40 +171,35 @@ public final class MachineResults implements ApplyListener {
   /** A machine refuses a command alike on all replicas, so only the detail can name the cause. */
   private String fullDisks() {
     if (answers.isEmpty()) {
-      fullDisks = shortages.disks().describe(status.view().membership(), labels());
+      fullDisks =
+          services.peers().shortages().disks().describe(status.view().membership(), labels());
     }
     return fullDisks;
   }
 
-  private static ProposeResult refused(FirstResult.Refusal refusal) {
-    return switch (refusal) {
-      case SKIPPED -> ProposeResult.of(Status.CANCELLED, "an operator has skipped the command");
-      case CONFLICT -> ProposeResult.of(Status.CONFLICT, FirstResult.CONFLICT_DETAIL);
-      case AHEAD ->
+  private static ProposeResult result(FirstResult result) {
+    return switch (result) {
+      case FirstResult.Executed first ->
+          new ProposeResult(
+              Status.OK,
+              first.instance(),
+              first.output(),
+              Optional.empty(),
+              "an earlier attempt of the request was executed",
+              first.isOutputKnown(),
+              false);
+      case FirstResult.Thrown(String detail) -> ProposeResult.of(Status.CONFLICT, detail);
+      case Refusal.SKIPPED ->
+          ProposeResult.of(Status.CANCELLED, "an operator has skipped the command");
+      case Refusal.CONFLICT -> ProposeResult.of(Status.CONFLICT, FirstResult.CONFLICT_DETAIL);
+      case Refusal.AHEAD ->
           ProposeResult.of(
               Status.CANCELLED,
               "the time of the request id lies in the future: set the clock of the client. If it is"
                   + " right, the time of the group is behind: check the clocks of the nodes");
-      case TOO_MANY_CALLERS -> Replies.TOO_MANY_CALLERS;
-      case TOO_OLD -> Replies.TOO_OLD;
+      case Refusal.TOO_MANY_CALLERS -> Replies.TOO_MANY_CALLERS;
+      case Refusal.TOO_OLD -> Replies.TOO_OLD;
     };
-  }
-
-  private static ProposeResult result(FirstResult result) {
-    if (result instanceof FirstResult.Thrown(String detail)) {
-      return ProposeResult.of(Status.CONFLICT, detail);
-    }
-    if (!(result instanceof FirstResult.Executed first)) {
-      return refused((FirstResult.Refusal) result);
-    }
-    return new ProposeResult(
-        Status.OK,
-        first.instance(),
-        first.output(),
-        Optional.empty(),
-        "an earlier attempt of the request was executed",
-        first.isOutputKnown(),
-        false);
   }
 
   @Override

@@ -56,46 +56,33 @@ record MessageTrace(int group, int node) {
 
   /** Returns null for the messages that the paper does not have, such as those for leases. */
   private static @Nullable String describe(Message message) {
-    if (message instanceof Message.Prepare prepare) {
-      return String.format(
-          "prepare (phase 1a) request with number %s, for all instances from %s",
-          prepare.ballot(), prepare.first());
-    }
-    if (message instanceof Message.Promise promise) {
-      return String.format(
-          "promise (phase 1b) not to accept proposals numbered less than %s; accepted so far: %s",
-          promise.ballot(), describeReports(promise.reports()));
-    }
-    if (message instanceof Message.Reject reject) {
-      return String.format(
-          "reject number %s, because of a promise for the higher number %s",
-          reject.ballot(), reject.promised());
-    }
-    if (message instanceof Message.Accept accept) {
-      return String.format(
-          "accept (phase 2a) request for instance %s: proposal numbered %s with value [%s]; chosen"
-              + " up to instance %s",
-          accept.instance(), accept.ballot(), accept.value(), accept.upTo());
-    }
-    if (message instanceof Message.Accepted accepted) {
-      return String.format(
-          "accepted (phase 2b) in instance %s: proposal numbered %s",
-          accepted.instance(), accepted.ballot());
-    }
-    if (message instanceof Message.Chosen chosen) {
-      return String.format(
-          "chosen up to instance %s: a majority has accepted the proposals numbered %s",
-          chosen.upTo(), chosen.ballot());
-    }
-    if (message instanceof Message.Learn learn) {
-      return "request to learn the chosen values from instance " + learn.from();
-    }
-    if (message instanceof Message.Learned learned && !learned.values().isEmpty()) {
-      return String.format(
-          "chosen values of instances %s to %s",
-          learned.first(), learned.first() + learned.values().size() - 1);
-    }
-    return null;
+    return switch (message) {
+      case Message.Prepare it ->
+          "prepare (phase 1a) request with number %s, for all instances from %s"
+              .formatted(it.ballot(), it.first());
+      case Message.Promise it ->
+          "promise (phase 1b) not to accept proposals numbered less than %s; accepted so far: %s"
+              .formatted(it.ballot(), describeReports(it.reports()));
+      case Message.Reject it ->
+          "reject number %s, because of a promise for the higher number %s"
+              .formatted(it.ballot(), it.promised());
+      case Message.Accept it ->
+          String.format(
+              "accept (phase 2a) request for instance %s: proposal numbered %s with value [%s];"
+                  + " chosen up to instance %s",
+              it.instance(), it.ballot(), it.value(), it.upTo());
+      case Message.Accepted it ->
+          "accepted (phase 2b) in instance %s: proposal numbered %s"
+              .formatted(it.instance(), it.ballot());
+      case Message.Chosen it ->
+          "chosen up to instance %s: a majority has accepted the proposals numbered %s"
+              .formatted(it.upTo(), it.ballot());
+      case Message.Learn it -> "request to learn the chosen values from instance " + it.from();
+      case Message.Learned it when !it.values().isEmpty() ->
+          "chosen values of instances %s to %s"
+              .formatted(it.first(), it.first() + it.values().size() - 1);
+      default -> null;
+    };
   }
 
   private static String describeReports(List<Message.Report> reports) {

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: group loop.
  */
-public final class OutcomeHandler implements Outcome.Handler {
+public final class OutcomeHandler {
 
   private static final Logger log = LoggerFactory.getLogger(OutcomeHandler.class);
 
@@ -109,9 +109,27 @@ public final class OutcomeHandler implements Outcome.Handler {
     machinesTrusted = trust;
   }
 
-  @Override
+  void carryOut(Outcome outcome) {
+    switch (outcome) {
+      case Outcome.Decided it -> decided(it);
+      case Outcome.ReadIndex(var reads, long index) -> reads.indexFound(index);
+      case Outcome.Installed it -> installed(it);
+      case Outcome.Covered(var caller) -> applier.queue().covered(caller);
+      case Outcome.Ended it -> ended(it);
+      case Outcome.Answered it -> answered(it);
+      case Outcome.MasterChanged _ -> masterChanged();
+      case Outcome.MembershipChanged(var membership) -> membershipChanged(membership);
+      case Outcome.Prepared it -> prepared(it);
+      case Outcome.Serve it -> serve(it);
+      case Outcome.Disagreed it -> disagreed(it);
+      case Outcome.Agreed it -> agreed(it);
+      case Outcome.BallotReused it -> ballotReused(it);
+      case Outcome.Halted(var reason) -> halted(reason);
+    }
+  }
+
   @NotInlined
-  public void decided(Outcome.Decided outcome) {
+  private void decided(Outcome.Decided outcome) {
     Invariant.check(
         passedUpTo == 0 || outcome.instance() == passedUpTo + 1,
         "Instance %d is passed to the machines after instance %d",
@@ -152,8 +170,7 @@ public final class OutcomeHandler implements Outcome.Handler {
     }
   }
 
-  @Override
-  public void installed(Outcome.Installed outcome) {
+  private void installed(Outcome.Installed outcome) {
     Invariant.check(
         outcome.instance() >= passedUpTo,
         "The checkpoint %d is installed after instance %d",
@@ -167,13 +184,7 @@ public final class OutcomeHandler implements Outcome.Handler {
     parts.announce().run();
   }
 
-  @Override
-  public void covered(Outcome.Covered outcome) {
-    applier.queue().covered(outcome.caller());
-  }
-
-  @Override
-  public void ended(Outcome.Ended outcome) {
+  private void ended(Outcome.Ended outcome) {
     GroupView view = parts.view();
     boolean lacksState = outcome.status() == Status.TIMEOUT && view.awaitsState();
     String cause = lacksState ? "; this node does not vote: " + view.whyNotVoting() : "";
@@ -181,8 +192,7 @@ public final class OutcomeHandler implements Outcome.Handler {
     applier.queue().inOrder(() -> parts.proposals().answer(outcome.caller(), result));
   }
 
-  @Override
-  public void answered(Outcome.Answered outcome) {
+  private void answered(Outcome.Answered outcome) {
     ProposeResult result =
         new ProposeResult(
             outcome.status(),
@@ -197,13 +207,7 @@ public final class OutcomeHandler implements Outcome.Handler {
     executor.execute(() -> outcome.caller().done(result));
   }
 
-  @Override
-  public void readIndex(Outcome.ReadIndex outcome) {
-    outcome.reads().indexFound(outcome.index());
-  }
-
-  @Override
-  public void masterChanged(Outcome.MasterChanged outcome) {
+  private void masterChanged() {
     changes.masterChanged();
     tellLibraryOfMaster();
     checkMaster();
@@ -266,9 +270,7 @@ public final class OutcomeHandler implements Outcome.Handler {
     return listeners.stream().filter(each -> !(each instanceof LibraryCallback)).toList();
   }
 
-  @Override
-  public void membershipChanged(Outcome.MembershipChanged outcome) {
-    Membership membership = outcome.membership();
+  private void membershipChanged(Membership membership) {
     boolean isMemberNow = membership.contains(node);
     if (isMember && !isMemberNow && options.id() < Catalog.GROUP) { // Managed groups move often.
       log.warn(
@@ -291,14 +293,12 @@ public final class OutcomeHandler implements Outcome.Handler {
         listener -> listener.membershipChanged(options.id(), membership));
   }
 
-  @Override
-  public void prepared(Outcome.Prepared outcome) {
+  private void prepared(Outcome.Prepared outcome) {
     observer.prepared(options.id(), outcome.prepared());
     parts.announce().run(); // Followers get no release, and learn only from heartbeats who leads.
   }
 
-  @Override
-  public void serve(Outcome.Serve outcome) {
+  private void serve(Outcome.Serve outcome) {
     long readable = Math.min(outcome.upTo(), parts.readableUpTo());
     if (outcome.from() <= readable) {
       CatchUpServer server = parts.services().peers().catchUp();
@@ -306,8 +306,7 @@ public final class OutcomeHandler implements Outcome.Handler {
     }
   }
 
-  @Override
-  public void disagreed(Outcome.Disagreed outcome) {
+  private void disagreed(Outcome.Disagreed outcome) {
     log.error(
         "Group {}, instance {}: {} a different value than node {} has executed. Until node {} knows"
             + " that a majority of the members holds its value, it does not vote, lead or answer"
@@ -325,8 +324,7 @@ public final class OutcomeHandler implements Outcome.Handler {
     }
   }
 
-  @Override
-  public void agreed(Outcome.Agreed outcome) {
+  private void agreed(Outcome.Agreed outcome) {
     log.error(
         "Group {}: a majority of the members holds the value of node {} at instance {}. It votes"
             + " again. Nodes {} hold a different value, so this node learns nothing from them:"
@@ -340,8 +338,7 @@ public final class OutcomeHandler implements Outcome.Handler {
     parts.announce().run(); // Tells the peers that this node votes again.
   }
 
-  @Override
-  public void ballotReused(Outcome.BallotReused outcome) {
+  private void ballotReused(Outcome.BallotReused outcome) {
     log.error(
         "Group {}: node {} has proposed two values for instance {} in one ballot. Two processes"
             + " have run with its id and boot count, so its data directory was copied, or put back"
@@ -355,21 +352,17 @@ public final class OutcomeHandler implements Outcome.Handler {
         context.labels().ofNode(outcome.node()));
   }
 
-  @Override
-  public void halted(Outcome.Halted outcome) {
+  private void halted(String reason) {
     if (results.nodeLeaves()) {
       log.debug("Group {} halts because node {} halts.", context.groupLabel(), context.nodeLabel());
     } else {
       log.error(
-          "Group {} halts on node {}: {}.",
-          context.groupLabel(),
-          context.nodeLabel(),
-          outcome.reason());
+          "Group {} halts on node {}: {}.", context.groupLabel(), context.nodeLabel(), reason);
     }
     parts.announce().run(); // Tells the peers that the group has ended on this node.
-    parts.reads().end(Status.HALTED, outcome.reason());
+    parts.reads().end(Status.HALTED, reason);
     if (!parts.life().view().hasTold()) {
-      tellHalted(outcome.reason());
+      tellHalted(reason);
     }
     hasHalted = true;
     applier

@@ -112,12 +112,7 @@ record MachineQueries(GroupContext context, Applier applier) {
         Status.CONFLICT,
         others.isEmpty()
             ? "No machine of group " + group + " implements QueryMachine"
-            : "Group "
-                + group
-                + " has no QueryMachine with the id "
-                + machineId.orElseThrow()
-                + ". Ask one of "
-                + others
-                + ".");
+            : "Group %s has no QueryMachine with the id %s. Ask one of %s."
+                .formatted(group, machineId.orElseThrow(), others));
   }
 }

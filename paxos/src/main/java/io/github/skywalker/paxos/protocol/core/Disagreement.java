@@ -8,7 +8,6 @@ import io.github.skywalker.paxos.protocol.core.Message.Learn;
 import io.github.skywalker.paxos.protocol.core.Message.Learned;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.util.Rare;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -324,13 +323,7 @@ final class Disagreement {
   }
 
   private List<Integer> nodesWith(Answer answer) {
-    List<Integer> nodes = new ArrayList<>();
-    answers.forEach((node, its) -> {
-      if (its == answer) {
-        nodes.add(node);
-      }
-    });
-    return nodes;
+    return answers.keySet().stream().filter(node -> answers.get(node) == answer).toList();
   }
 
   /**

@@ -21,36 +21,16 @@ public sealed interface Event {
    *
    * @param from the sender, as the handshake of the connection has proved
    */
-  record Received(int from, Message message) implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.received(this);
-    }
-  }
+  record Received(int from, Message message) implements Event {}
 
   /** The time of {@link Replica#nextDeadline} has come. */
-  record Tick() implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.tick(this);
-    }
-  }
+  record Tick() implements Event {}
 
   /** All writes up to this {@link Ready#serial} are synced. */
-  record Synced(long serial) implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.synced(this);
-    }
-  }
+  record Synced(long serial) implements Event {}
 
   /** Proposals of this node's users, in the order of submission. */
-  record Propose(List<Proposal> proposals) implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.propose(this);
-    }
-  }
+  record Propose(List<Proposal> proposals) implements Event {}
 
   /**
    * One proposal of a user.
@@ -80,31 +60,16 @@ public sealed interface Event {
    * @param untilNanos the latest deadline of the reads. A node that does not vote asks for the
    *     instances up to the read index until then.
    */
-  record Read(WaitingReads reads, boolean majority, long untilNanos) implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.read(this);
-    }
-  }
+  record Read(WaitingReads reads, boolean majority, long untilNanos) implements Event {}
 
   /** Reads have timed out, and need no read index any more. */
-  record ReadsGivenUp(List<WaitingReads> reads) implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.readsGivenUp(this);
-    }
-  }
+  record ReadsGivenUp(List<WaitingReads> reads) implements Event {}
 
   /**
    * A user of this node asks for a membership change. The value holds the number of the request.
    */
   record ChangeMembership(ProposeCallback caller, Value value, boolean force, long deadlineNanos)
-      implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.changeMembership(this);
-    }
-  }
+      implements Event {}
 
   /**
    * A user asks this node to hand its mastership over.
@@ -114,11 +79,6 @@ public sealed interface Event {
   record Retire(ProposeCallback caller, int successor, long deadlineNanos) implements Event {
     /** Stands for a successor behind a cut link, which contends by itself. Rule W10. */
     public static final int UNREACHABLE = -1;
-
-    @Override
-    public void to(Handler handler) {
-      handler.retire(this);
-    }
   }
 
   /**
@@ -126,12 +86,7 @@ public sealed interface Event {
    * stamp, a grant has run out, or the waiting time after a restart is over. Also sent when the
    * {@link ElectionLimit} gives the group its turn.
    */
-  record GrantsChanged() implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.grantsChanged(this);
-    }
-  }
+  record GrantsChanged() implements Event {}
 
   /**
    * A heartbeat says that the peer's {@code chosenUpTo} of the group or its participation has
@@ -141,21 +96,10 @@ public sealed interface Event {
    */
   record PeerChosen(
       int node, int boot, long chosenUpTo, Participation participation, boolean fastFailover)
-      implements Event {
-
-    @Override
-    public void to(Handler handler) {
-      handler.peerChosen(this);
-    }
-  }
+      implements Event {}
 
   /** A connection to a peer was made. Messages over the former one may be lost. */
-  record Connected(int node) implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.connected(this);
-    }
-  }
+  record Connected(int node) implements Event {}
 
   /**
    * Chosen values that this node knew before its start were read from the log. They follow
@@ -163,40 +107,20 @@ public sealed interface Event {
    *
    * @param first the instance of the first value
    */
-  record Recalled(long first, List<Value> values) implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.recalled(this);
-    }
-  }
+  record Recalled(long first, List<Value> values) implements Event {}
 
   /**
    * A peer has deleted the instances that this node has asked for, and offers a checkpoint instead.
    */
-  record Deleted(int node) implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.deleted(this);
-    }
-  }
+  record Deleted(int node) implements Event {}
 
   /** A peer has deleted a value that this node has asked for, and reports its checksum. Rule V1. */
-  record PeerChecksum(int node, long instance, int checksum) implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.peerChecksum(this);
-    }
-  }
+  record PeerChecksum(int node, long instance, int checksum) implements Event {}
 
   /**
    * The checkpoint of a peer cannot follow from the values that this node has executed. Rule V1.
    */
-  record Contradicted(int node) implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.contradicted(this);
-    }
-  }
+  record Contradicted(int node) implements Event {}
 
   /**
    * A checkpoint of another node is on disk and verified. It replaces the executed state if it
@@ -205,24 +129,14 @@ public sealed interface Event {
    * @param node the peer that has sent it; 0 for the state from which the group is created
    * @param lastChecksum the checksum of the last value that it covers; empty if that is unknown
    */
-  record Install(int node, GroupImage image, OptionalInt lastChecksum) implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.install(this);
-    }
-  }
+  record Install(int node, GroupImage image, OptionalInt lastChecksum) implements Event {}
 
   /**
    * The log of this node takes no writes at present, or takes them again. Rule L14.
    *
    * @param reason why it takes none, for reports and refusals; null if it does
    */
-  record LogStalled(@Nullable String reason) implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.logStalled(this);
-    }
-  }
+  record LogStalled(@Nullable String reason) implements Event {}
 
   /**
    * A machine of this node wants to be called at a certain time: Rule T3.
@@ -231,96 +145,21 @@ public sealed interface Event {
    * @param time in milliseconds since 1970; {@link Long#MAX_VALUE} if no machine wants to be
    *     called, 0 if one needs the time of a group that has none
    */
-  record WakeUp(long instance, long time) implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.wakeUp(this);
-    }
-  }
+  record WakeUp(long instance, long time) implements Event {}
 
   /** The log must show all values that are known to be chosen. Rules Q21, W3. */
-  record WriteHint() implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.writeHint(this);
-    }
-  }
+  record WriteHint() implements Event {}
 
   /** The group must halt on this node. */
-  record Halt(String reason) implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.halt(this);
-    }
-  }
+  record Halt(String reason) implements Event {}
 
   /** The group is removed from this node. Rule D8. */
-  record Drop() implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.drop(this);
-    }
-  }
+  record Drop() implements Event {}
 
   /**
    * The node stops, and the group releases its ballot.
    *
    * @param writesHint whether the log gets the present {@code chosenUpTo} as a hint: Rule C13
    */
-  record Stop(boolean writesHint) implements Event {
-    @Override
-    public void to(Handler handler) {
-      handler.stop(this);
-    }
-  }
-
-  /** Calls the handler's method for this kind of event. */
-  void to(Handler handler);
-
-  /** One method for each kind of event. */
-  interface Handler {
-    void received(Received event);
-
-    void tick(Tick event);
-
-    void synced(Synced event);
-
-    void propose(Propose event);
-
-    void read(Read event);
-
-    void readsGivenUp(ReadsGivenUp event);
-
-    void changeMembership(ChangeMembership event);
-
-    void retire(Retire event);
-
-    void grantsChanged(GrantsChanged event);
-
-    void peerChosen(PeerChosen event);
-
-    void connected(Connected event);
-
-    void recalled(Recalled event);
-
-    void deleted(Deleted event);
-
-    void peerChecksum(PeerChecksum event);
-
-    void contradicted(Contradicted event);
-
-    void install(Install event);
-
-    void logStalled(LogStalled event);
-
-    void wakeUp(WakeUp event);
-
-    void writeHint(WriteHint event);
-
-    void halt(Halt event);
-
-    void drop(Drop event);
-
-    void stop(Stop event);
-  }
+  record Stop(boolean writesHint) implements Event {}
 }

@@ -27,20 +27,10 @@ public sealed interface Message {
    * Asks whether the receiver would promise a ballot for all instances from {@code first} on. It
    * changes nothing at the receiver. Rule P1.
    */
-  record Canvass(Ballot ballot, long first) implements Urgent {
-    @Override
-    public void to(Handler handler, int from) {
-      handler.canvass(from, this);
-    }
-  }
+  record Canvass(Ballot ballot, long first) implements Urgent {}
 
   /** Answers {@link Canvass}: the acceptor would promise the ballot. */
-  record Favour(Ballot ballot, long chosenUpTo) implements Urgent {
-    @Override
-    public void to(Handler handler, int from) {
-      handler.favour(from, this);
-    }
-  }
+  record Favour(Ballot ballot, long chosenUpTo) implements Urgent {}
 
   /**
    * Phase 1a: asks for a promise of the ballot for all instances from {@code first} on.
@@ -52,11 +42,6 @@ public sealed interface Message {
     /** The first request, which asks for a report of all instances. */
     Prepare(Ballot ballot, long first) {
       this(ballot, first, first);
-    }
-
-    @Override
-    public void to(Handler handler, int from) {
-      handler.prepare(from, this);
     }
   }
 
@@ -81,11 +66,6 @@ public sealed interface Message {
     Promise withWait(long nanos) {
       return new Promise(ballot, first, from, next, reports, stamp, nanos);
     }
-
-    @Override
-    public void to(Handler handler, int from) {
-      handler.promise(from, this);
-    }
   }
 
   /**
@@ -97,12 +77,7 @@ public sealed interface Message {
   record Report(long instance, @Nullable Ballot accepted, Value value) {}
 
   /** The acceptor has promised a higher ballot. Rule P4. */
-  record Reject(Ballot ballot, Ballot promised) implements Urgent {
-    @Override
-    public void to(Handler handler, int from) {
-      handler.reject(from, this);
-    }
-  }
+  record Reject(Ballot ballot, Ballot promised) implements Urgent {}
 
   /**
    * The acceptor may not promise the ballot yet: a grant protects its promise, or it waits after a
@@ -110,31 +85,16 @@ public sealed interface Message {
    *
    * @param leftNanos for how long it may not
    */
-  record Leased(Ballot ballot, long leftNanos) implements Urgent {
-    @Override
-    public void to(Handler handler, int from) {
-      handler.leased(from, this);
-    }
-  }
+  record Leased(Ballot ballot, long leftNanos) implements Urgent {}
 
   /**
    * The acceptor no longer holds all instances from {@code first} on. The proposer has to learn
    * them, and to prepare another ballot. Rule P6.
    */
-  record Behind(Ballot ballot, long chosenUpTo) implements Urgent {
-    @Override
-    public void to(Handler handler, int from) {
-      handler.behind(from, this);
-    }
-  }
+  record Behind(Ballot ballot, long chosenUpTo) implements Urgent {}
 
   /** The acceptor has not executed the change that made the ballot's epoch. Rule P5. */
-  record Untaught(Ballot ballot, long chosenUpTo) implements Urgent {
-    @Override
-    public void to(Handler handler, int from) {
-      handler.untaught(from, this);
-    }
-  }
+  record Untaught(Ballot ballot, long chosenUpTo) implements Urgent {}
 
   /* Phase 2. */
 
@@ -146,52 +106,26 @@ public sealed interface Message {
    *     the member of the ballot's epoch with the lowest id.
    */
   record Accept(Ballot ballot, long instance, Value value, long upTo, long learners)
-      implements Message {
-
-    @Override
-    public void to(Handler handler, int from) {
-      handler.accept(from, this);
-    }
-  }
+      implements Message {}
 
   /** Phase 2b: the acceptor has accepted the value. */
-  record Accepted(Ballot ballot, long instance, GrantStamp stamp) implements Urgent {
-    @Override
-    public void to(Handler handler, int from) {
-      handler.accepted(from, this);
-    }
-  }
+  record Accepted(Ballot ballot, long instance, GrantStamp stamp) implements Urgent {}
 
   /**
    * Tells the members {@code upTo}, as an {@link Accept} does, when no Accept is about to leave.
    */
-  record Chosen(Ballot ballot, long upTo) implements Message {
-    @Override
-    public void to(Handler handler, int from) {
-      handler.chosen(from, this);
-    }
-  }
+  record Chosen(Ballot ballot, long upTo) implements Message {}
 
   /**
    * Tells a learner that each instance of the ballot up to {@code upTo} has a synced vote of the
    * sender, or is chosen by the proposer's count. Rule A10.
    */
-  record Voted(Ballot ballot, long upTo) implements Urgent {
-    @Override
-    public void to(Handler handler, int from) {
-      handler.voted(from, this);
-    }
-  }
+  record Voted(Ballot ballot, long upTo) implements Urgent {}
 
   /* Learning. */
 
   /** Asks for the chosen values from an instance on. */
-  record Learn(long from) implements Message {
-    @Override
-    public void to(Handler handler, int from) {
-      handler.learn(from, this);
-    }
-  }
+  record Learn(long from) implements Message {}
 
   /**
    * The chosen values of {@code first} and the instances after it.
@@ -214,23 +148,12 @@ public sealed interface Message {
     public Learned(long first, List<Value> values, long chosenUpTo, @Nullable Membership founding) {
       this(first, values, chosenUpTo, founding, false);
     }
-
-    @Override
-    public void to(Handler handler, int from) {
-      handler.learned(from, this);
-    }
   }
 
   /* Proposals of nodes that do not lead. */
 
   /** Entries of the sender, to be proposed in this order. */
-  record Forward(List<Entry> entries) implements Message {
-
-    @Override
-    public void to(Handler handler, int from) {
-      handler.forward(from, this);
-    }
-  }
+  record Forward(List<Entry> entries) implements Message {}
 
   /**
    * A membership change of the sender's user, for the node that is prepared in this ballot. Rule
@@ -239,23 +162,13 @@ public sealed interface Message {
    * @param id the sender's number for the request
    * @param force whether to propose it even if no majority of the new members has caught up
    */
-  record Change(Ballot ballot, long id, Value value, boolean force) implements Message {
-    @Override
-    public void to(Handler handler, int from) {
-      handler.change(from, this);
-    }
-  }
+  record Change(Ballot ballot, long id, Value value, boolean force) implements Message {}
 
   /**
    * The change will not be proposed, and never takes effect unless another ballot was asked as
    * well. Rule M5.
    */
-  record ChangeRefused(Ballot ballot, long id, Status status, String detail) implements Message {
-    @Override
-    public void to(Handler handler, int from) {
-      handler.changeRefused(from, this);
-    }
-  }
+  record ChangeRefused(Ballot ballot, long id, Status status, String detail) implements Message {}
 
   /* Lease and reads. */
 
@@ -264,137 +177,40 @@ public sealed interface Message {
    *
    * @param ticket comes back with the answer
    */
-  record Confirm(Ballot ballot, long ticket) implements Urgent {
-    @Override
-    public void to(Handler handler, int from) {
-      handler.confirm(from, this);
-    }
-  }
+  record Confirm(Ballot ballot, long ticket) implements Urgent {}
 
   /** Answers {@link Confirm}: the acceptor's promise is exactly this ballot. */
-  record Confirmed(Ballot ballot, long ticket, GrantStamp stamp) implements Urgent {
-    @Override
-    public void to(Handler handler, int from) {
-      handler.confirmed(from, this);
-    }
-  }
+  record Confirmed(Ballot ballot, long ticket, GrantStamp stamp) implements Urgent {}
 
   /**
    * The sender is not, or no longer, prepared in this ballot of its own, and counts no lease in it.
    * Rule L7.
    */
-  record Release(Ballot ballot) implements Message {
-    @Override
-    public void to(Handler handler, int from) {
-      handler.release(from, this);
-    }
-  }
+  record Release(Ballot ballot) implements Message {}
 
   /** Acknowledges {@link Release}. */
-  record Released(Ballot ballot) implements Message {
-    @Override
-    public void to(Handler handler, int from) {
-      handler.released(from, this);
-    }
-  }
+  record Released(Ballot ballot) implements Message {}
 
   /**
    * Asks the prepared node for the read index.
    *
    * @param majority whether a majority must confirm the ballot; if not, a live lease is enough
    */
-  record Read(long id, boolean majority) implements Message {
-
-    @Override
-    public void to(Handler handler, int from) {
-      handler.read(from, this);
-    }
-  }
+  record Read(long id, boolean majority) implements Message {}
 
   /**
    * Answers {@link Read} at once: the sender is prepared in the ballot, and has this read index.
    * The reader may use it if a majority confirms the ballot. Rule R6.
    */
-  record Leads(Ballot ballot, long id, long index) implements Message {
-    @Override
-    public void to(Handler handler, int from) {
-      handler.leads(from, this);
-    }
-  }
+  record Leads(Ballot ballot, long id, long index) implements Message {}
 
   /** The read index: the read completes when the reader's machines have applied this instance. */
-  record ReadAt(long id, long index) implements Message {
-    @Override
-    public void to(Handler handler, int from) {
-      handler.readAt(from, this);
-    }
-  }
+  record ReadAt(long id, long index) implements Message {}
 
   /**
    * The master hands over, and the receiver is to contend at once. Rule L10.
    *
    * @param ballot the ballot that the master has released
    */
-  record Succeed(Ballot ballot) implements Message {
-    @Override
-    public void to(Handler handler, int from) {
-      handler.succeed(from, this);
-    }
-  }
-
-  /** Calls the handler's method for this kind of message. */
-  void to(Handler handler, int from);
-
-  /** One method for each kind of message, so that the compiler finds a kind that is not handled. */
-  interface Handler {
-    void canvass(int from, Canvass message);
-
-    void favour(int from, Favour message);
-
-    void prepare(int from, Prepare message);
-
-    void promise(int from, Promise message);
-
-    void reject(int from, Reject message);
-
-    void leased(int from, Leased message);
-
-    void behind(int from, Behind message);
-
-    void untaught(int from, Untaught message);
-
-    void accept(int from, Accept message);
-
-    void accepted(int from, Accepted message);
-
-    void chosen(int from, Chosen message);
-
-    void voted(int from, Voted message);
-
-    void learn(int from, Learn message);
-
-    void learned(int from, Learned message);
-
-    void forward(int from, Forward message);
-
-    void change(int from, Change message);
-
-    void changeRefused(int from, ChangeRefused message);
-
-    void confirm(int from, Confirm message);
-
-    void confirmed(int from, Confirmed message);
-
-    void release(int from, Release message);
-
-    void released(int from, Released message);
-
-    void read(int from, Read message);
-
-    void leads(int from, Leads message);
-
-    void readAt(int from, ReadAt message);
-
-    void succeed(int from, Succeed message);
-  }
+  record Succeed(Ballot ballot) implements Message {}
 }

@@ -8,7 +8,7 @@ import io.github.skywalker.util.NotInlined;
  * Checks each message of a peer, and hands it to the roles that it concerns. A message that no
  * correct peer can send is dropped.
  */
-final class MessageDispatcher implements Message.Handler {
+final class MessageDispatcher {
 
   /**
    * The highest instance, round or epoch that is accepted from a peer. At a million instances in a
@@ -68,13 +68,40 @@ final class MessageDispatcher implements Message.Handler {
   @NotInlined
   void take(int from, Message message, long nowNanos) {
     now = nowNanos;
-    if (from != self) {
-      message.to(this, from);
+    if (from == self) {
+      return;
+    }
+    switch (message) { // The cases are tested in order, so the frequent ones come first.
+      case Message.Accept it -> accept(from, it);
+      case Message.Accepted it -> accepted(from, it);
+      case Message.Chosen it -> chosen(from, it);
+      case Message.Forward it -> forward(from, it);
+      case Message.Canvass it -> canvass(from, it);
+      case Message.Favour it -> favour(from, it);
+      case Message.Prepare it -> prepare(from, it);
+      case Message.Promise it -> promise(from, it);
+      case Message.Reject it -> reject(from, it);
+      case Message.Leased it -> leased(from, it);
+      case Message.Behind it -> behind(from, it);
+      case Message.Untaught it -> untaught(from, it);
+      case Message.Voted it -> voted(from, it);
+      case Message.Learn it -> learn(from, it);
+      case Message.Learned it -> learned(from, it);
+      case Message.Change it -> change(from, it);
+      case Message.ChangeRefused it -> changeRefused(from, it);
+      case Message.Confirm it -> confirm(from, it);
+      case Message.Confirmed it -> confirmed(from, it);
+      case Message.Release it -> release(from, it);
+      case Message.Released it -> released(from, it);
+      case Message.Read it -> read(from, it);
+      case Message.Leads it -> leads(from, it);
+      case Message.ReadAt it -> readAt(from, it);
+      case Message.Succeed it -> succeed(from, it);
     }
   }
 
   /** Whether a ballot belongs to the sender and has plausible numbers. If so, records its round. */
-  private boolean isOwnedBy(int from, Ballot ballot, long now) {
+  private boolean isOwnedBy(int from, Ballot ballot) {
     if (ballot.node() != from || !isPlausible(ballot)) {
       return false;
     }
@@ -119,9 +146,8 @@ final class MessageDispatcher implements Message.Handler {
     return instance >= 1 && instance - instances.chosenUpTo() <= MAX_JUMP_INSTANCES;
   }
 
-  @Override
-  public void canvass(int from, Message.Canvass asked) {
-    if (isInstance(asked.first()) && isOwnedBy(from, asked.ballot(), now)) {
+  private void canvass(int from, Message.Canvass asked) {
+    if (isInstance(asked.first()) && isOwnedBy(from, asked.ballot())) {
       acceptor.canvass(from, asked, now);
       Phase2 present = proposer.phase2();
       if (present != null) {
@@ -131,24 +157,21 @@ final class MessageDispatcher implements Message.Handler {
     }
   }
 
-  @Override
-  public void favour(int from, Message.Favour answer) {
+  private void favour(int from, Message.Favour answer) {
     if (isMine(answer.ballot()) && isNumber(answer.chosenUpTo())) {
       learner.heard(from, answer.chosenUpTo(), now);
       proposer.favour(from, answer, now);
     }
   }
 
-  @Override
-  public void prepare(int from, Message.Prepare asked) {
+  private void prepare(int from, Message.Prepare asked) {
     boolean canBe = isInstance(asked.first()) && isNumber(asked.from());
-    if (canBe && asked.from() >= asked.first() && isOwnedBy(from, asked.ballot(), now)) {
+    if (canBe && asked.from() >= asked.first() && isOwnedBy(from, asked.ballot())) {
       acceptor.prepare(from, asked, now);
     }
   }
 
-  @Override
-  public void promise(int from, Message.Promise part) {
+  private void promise(int from, Message.Promise part) {
     for (Message.Report report : part.reports()) {
       if (!isPlausible(report.instance()) && report.instance() > instances.chosenUpTo()) {
         return;
@@ -159,8 +182,7 @@ final class MessageDispatcher implements Message.Handler {
     }
   }
 
-  @Override
-  public void reject(int from, Message.Reject answer) {
+  private void reject(int from, Message.Reject answer) {
     if (isMine(answer.ballot()) && isPlausible(answer.promised())) {
       if (answer.promised().epoch() > state.membership().version()) {
         learner.heard(from, answer.promised().epoch(), now);
@@ -169,8 +191,7 @@ final class MessageDispatcher implements Message.Handler {
     }
   }
 
-  @Override
-  public void leased(int from, Message.Leased answer) {
+  private void leased(int from, Message.Leased answer) {
     if (isMine(answer.ballot()) && answer.leftNanos() >= 0) {
       proposer.refused(from, answer.ballot(), Math.min(answer.leftNanos(), MAX_WAIT), now);
     }
@@ -181,27 +202,24 @@ final class MessageDispatcher implements Message.Handler {
    */
   static final long MAX_WAIT = 60_000_000_000L;
 
-  @Override
-  public void behind(int from, Message.Behind answer) {
+  private void behind(int from, Message.Behind answer) {
     if (isMine(answer.ballot()) && isNumber(answer.chosenUpTo())) {
       learner.heard(from, answer.chosenUpTo(), now);
       proposer.behind(from, answer.ballot(), now);
     }
   }
 
-  @Override
-  public void untaught(int from, Message.Untaught answer) {
+  private void untaught(int from, Message.Untaught answer) {
     // The acceptor has seen the epoch in the ballot, and learns the missing instances by itself.
     if (isMine(answer.ballot())) {
       proposer.refused(from, answer.ballot(), 0, now);
     }
   }
 
-  @Override
   @NotInlined
-  public void accept(int from, Message.Accept asked) {
+  private void accept(int from, Message.Accept asked) {
     boolean canBe = isPlausible(asked.instance()) && isNumber(asked.upTo());
-    if (!canBe || !isOwnedBy(from, asked.ballot(), now)) {
+    if (!canBe || !isOwnedBy(from, asked.ballot())) {
       return;
     }
     if (!disagreement.allows(from, asked)) {
@@ -225,16 +243,14 @@ final class MessageDispatcher implements Message.Handler {
     }
   }
 
-  @Override
-  public void accepted(int from, Message.Accepted vote) {
+  private void accepted(int from, Message.Accepted vote) {
     if (isMine(vote.ballot())) {
       proposer.accepted(from, vote, now);
     }
   }
 
-  @Override
-  public void chosen(int from, Message.Chosen news) {
-    if (isNumber(news.upTo()) && isOwnedBy(from, news.ballot(), now)) {
+  private void chosen(int from, Message.Chosen news) {
+    if (isNumber(news.upTo()) && isOwnedBy(from, news.ballot())) {
       learner.announced(from, news.ballot(), news.upTo(), now);
       noteLeader(news.ballot());
       rejectIfBelowPromise(from, news.ballot());
@@ -251,30 +267,26 @@ final class MessageDispatcher implements Message.Handler {
     }
   }
 
-  @Override
-  public void voted(int from, Message.Voted votes) {
+  private void voted(int from, Message.Voted votes) {
     if (isPlausible(votes.ballot()) && isPlausible(votes.upTo())) {
       directVotes.received(from, votes);
     }
   }
 
-  @Override
-  public void learn(int from, Message.Learn asked) {
+  private void learn(int from, Message.Learn asked) {
     if (isInstance(asked.from())) {
       learner.heard(from, asked.from() - 1, now);
       learner.serve(from, asked.from());
     }
   }
 
-  @Override
-  public void learned(int from, Message.Learned answer) {
+  private void learned(int from, Message.Learned answer) {
     if (isInstance(answer.first()) && isNumber(answer.chosenUpTo())) {
       learner.learned(from, answer, now);
     }
   }
 
-  @Override
-  public void forward(int from, Message.Forward asked) {
+  private void forward(int from, Message.Forward asked) {
     Phase2 present = proposer.phase2();
     if (present == null) {
       electionTimer.demand(now);
@@ -286,8 +298,7 @@ final class MessageDispatcher implements Message.Handler {
     }
   }
 
-  @Override
-  public void change(int from, Message.Change asked) {
+  private void change(int from, Message.Change asked) {
     Phase2 present = proposer.phase2();
     if (present == null) {
       electionTimer.demand(now);
@@ -298,21 +309,19 @@ final class MessageDispatcher implements Message.Handler {
     }
   }
 
-  @Override
-  public void changeRefused(int from, Message.ChangeRefused answer) {
-    if (isOwnedBy(from, answer.ballot(), now)) {
+  private void changeRefused(int from, Message.ChangeRefused answer) {
+    if (isOwnedBy(from, answer.ballot())) {
       requests.changes().refused(answer);
       // The owner then contends in a higher ballot, and a refusal in that ballot counts.
       rejectIfBelowPromise(from, answer.ballot());
     }
   }
 
-  @Override
-  public void confirm(int from, Message.Confirm asked) {
+  private void confirm(int from, Message.Confirm asked) {
     int leader = asked.ballot().node();
     if (leader != from && leader != self && state.membership().contains(from)) {
       acceptor.confirm(from, asked); // A member reads: Rule R6.
-    } else if (isOwnedBy(from, asked.ballot(), now) && !acceptor.confirm(from, asked)) {
+    } else if (isOwnedBy(from, asked.ballot()) && !acceptor.confirm(from, asked)) {
       rejectIfBelowPromise(from, asked.ballot());
       askForAccept(from, asked.ballot());
     }
@@ -328,8 +337,7 @@ final class MessageDispatcher implements Message.Handler {
     }
   }
 
-  @Override
-  public void confirmed(int from, Message.Confirmed answer) {
+  private void confirmed(int from, Message.Confirmed answer) {
     if (isMine(answer.ballot())) {
       lease.confirm(from, answer.ballot(), answer.stamp());
       requests.ifReads(reads -> reads.confirmed(from, answer.ballot(), answer.ticket(), now));
@@ -338,8 +346,7 @@ final class MessageDispatcher implements Message.Handler {
     }
   }
 
-  @Override
-  public void release(int from, Message.Release given) {
+  private void release(int from, Message.Release given) {
     if (given.ballot().node() != from || !isPlausible(given.ballot())) {
       return;
     }
@@ -365,15 +372,13 @@ final class MessageDispatcher implements Message.Handler {
     releaseBallot(new Ballot(chosenUpTo, Long.MAX_VALUE, from, fromBoot));
   }
 
-  @Override
-  public void released(int from, Message.Released heard) {
+  private void released(int from, Message.Released heard) {
     if (isMine(heard.ballot())) {
       proposer.releaseAcknowledged(from, heard.ballot());
     }
   }
 
-  @Override
-  public void read(int from, Message.Read asked) {
+  private void read(int from, Message.Read asked) {
     if (proposer.isPrepared() && proposer.phase2() != null) {
       requests.reads().asked(from, asked, lease, proposer.phase2().readIndex(), now);
     } else {
@@ -381,15 +386,13 @@ final class MessageDispatcher implements Message.Handler {
     }
   }
 
-  @Override
-  public void leads(int from, Message.Leads answer) {
-    if (isNumber(answer.index()) && isOwnedBy(from, answer.ballot(), now)) {
+  private void leads(int from, Message.Leads answer) {
+    if (isNumber(answer.index()) && isOwnedBy(from, answer.ballot())) {
       requests.reads().leads(answer);
     }
   }
 
-  @Override
-  public void readAt(int from, Message.ReadAt answer) {
+  private void readAt(int from, Message.ReadAt answer) {
     // Rule V2: while a disagreement is open, executed values may be wrong. The request is repeated.
     if (isNumber(answer.index()) && !disagreement.isOpen()) {
       Long until = requests.reads().readAt(answer.id(), answer.index(), now);
@@ -399,8 +402,7 @@ final class MessageDispatcher implements Message.Handler {
     }
   }
 
-  @Override
-  public void succeed(int from, Message.Succeed named) {
+  private void succeed(int from, Message.Succeed named) {
     if (named.ballot().node() == from && isPlausible(named.ballot())) {
       acceptor.release(named.ballot());
       forwarder.released(named.ballot());

@@ -25,94 +25,44 @@ public sealed interface Outcome {
    * @param callers the callers of this node's proposals among the entries that wait for an answer
    */
   record Decided(long instance, Value value, long time, List<Verdict> verdicts, Callers callers)
-      implements Outcome {
-    @Override
-    public void to(Handler handler) {
-      handler.decided(this);
-    }
-  }
+      implements Outcome {}
 
   /**
    * A checkpoint has taken the place of the executed state up to its instance. The user's machines
    * are to load it after they have applied all earlier decisions.
    */
-  record Installed(long instance, long time) implements Outcome {
-    @Override
-    public void to(Handler handler) {
-      handler.installed(this);
-    }
-  }
+  record Installed(long instance, long time) implements Outcome {}
 
   /**
    * A loaded checkpoint covers a proposal of this node. It was executed, and its result is unknown.
    * Rule E6.
    */
-  record Covered(Caller caller) implements Outcome {
-    @Override
-    public void to(Handler handler) {
-      handler.covered(this);
-    }
-  }
+  record Covered(Caller caller) implements Outcome {}
 
   /** A proposal of this node ends without a result. */
-  record Ended(Caller caller, Status status, String detail) implements Outcome {
-    @Override
-    public void to(Handler handler) {
-      handler.ended(this);
-    }
-  }
+  record Ended(Caller caller, Status status, String detail) implements Outcome {}
 
   /** The answer to a request for a membership change or a hand-over. Such answers have no order. */
   record Answered(ProposeCallback caller, Status status, long instance, String detail)
-      implements Outcome {
-    @Override
-    public void to(Handler handler) {
-      handler.answered(this);
-    }
-  }
+      implements Outcome {}
 
   /** A read barrier may complete when the machines have applied this instance. Rule R4. */
-  record ReadIndex(WaitingReads reads, long index) implements Outcome {
-    @Override
-    public void to(Handler handler) {
-      handler.readIndex(this);
-    }
-  }
+  record ReadIndex(WaitingReads reads, long index) implements Outcome {}
 
   /** A master entry was executed. The state of the replica names the new master. */
-  record MasterChanged() implements Outcome {
-    @Override
-    public void to(Handler handler) {
-      handler.masterChanged(this);
-    }
-  }
+  record MasterChanged() implements Outcome {}
 
   /** The membership has changed. */
-  record MembershipChanged(Membership membership) implements Outcome {
-    @Override
-    public void to(Handler handler) {
-      handler.membershipChanged(this);
-    }
-  }
+  record MembershipChanged(Membership membership) implements Outcome {}
 
   /** The proposer of this node has become prepared, or has ceased to be. */
-  record Prepared(boolean prepared, long round) implements Outcome {
-    @Override
-    public void to(Handler handler) {
-      handler.prepared(this);
-    }
-  }
+  record Prepared(boolean prepared, long round) implements Outcome {}
 
   /**
    * A node asks for chosen values that are no longer in memory. They are to be sent to it from the
    * log.
    */
-  record Serve(int node, long from, long upTo) implements Outcome {
-    @Override
-    public void to(Handler handler) {
-      handler.serve(this);
-    }
-  }
+  record Serve(int node, long from, long upTo) implements Outcome {}
 
   /**
    * Another node holds a different value at an instance that is known to be chosen here. This node
@@ -120,75 +70,21 @@ public sealed interface Outcome {
    *
    * @param node the other node; this node if its own log or count shows the different value
    */
-  record Disagreed(long instance, int node) implements Outcome {
-    @Override
-    public void to(Handler handler) {
-      handler.disagreed(this);
-    }
-  }
+  record Disagreed(long instance, int node) implements Outcome {}
 
   /**
    * A majority of the members holds the value of this node, which votes again. Rule V3.
    *
    * @param outvoted the nodes that hold a different value; this node learns nothing more from them
    */
-  record Agreed(long instance, List<Integer> outvoted) implements Outcome {
-    @Override
-    public void to(Handler handler) {
-      handler.agreed(this);
-    }
-  }
+  record Agreed(long instance, List<Integer> outvoted) implements Outcome {}
 
   /**
    * A node has proposed two values for one instance in one ballot. This node votes for nothing more
    * in that ballot. Rule V4.
    */
-  record BallotReused(long instance, int node) implements Outcome {
-    @Override
-    public void to(Handler handler) {
-      handler.ballotReused(this);
-    }
-  }
+  record BallotReused(long instance, int node) implements Outcome {}
 
   /** The group has halted on this node. */
-  record Halted(String reason) implements Outcome {
-    @Override
-    public void to(Handler handler) {
-      handler.halted(this);
-    }
-  }
-
-  /** Calls the handler's method for this kind of outcome. */
-  void to(Handler handler);
-
-  /** One method for each kind of outcome. */
-  interface Handler {
-    void decided(Decided outcome);
-
-    void installed(Installed outcome);
-
-    void covered(Covered outcome);
-
-    void ended(Ended outcome);
-
-    void answered(Answered outcome);
-
-    void readIndex(ReadIndex outcome);
-
-    void masterChanged(MasterChanged outcome);
-
-    void membershipChanged(MembershipChanged outcome);
-
-    void prepared(Prepared outcome);
-
-    void serve(Serve outcome);
-
-    void disagreed(Disagreed outcome);
-
-    void agreed(Agreed outcome);
-
-    void ballotReused(BallotReused outcome);
-
-    void halted(Halted outcome);
-  }
+  record Halted(String reason) implements Outcome {}
 }

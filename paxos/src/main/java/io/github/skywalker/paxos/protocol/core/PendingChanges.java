@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -190,22 +190,22 @@ final class PendingChanges {
   @Nullable Value next(Map<Integer, Long> chosenAt, long caughtUpFrom) {
     for (Map.Entry<Long, Own> each : List.copyOf(own.entrySet())) {
       Own change = each.getValue();
-      Optional<Refusal> refusal = refusal(change.value, change.force, chosenAt, caughtUpFrom);
-      if (refusal.isEmpty()) {
+      Refusal refusal = refusal(change.value, change.force, chosenAt, caughtUpFrom);
+      if (refusal == null) {
         return change.value;
       }
       if (!change.asked.above(ballot)) {
-        answer(each.getKey(), refusal.get().status, 0, refusal.get().detail);
+        answer(each.getKey(), refusal.status, 0, refusal.detail);
       }
     }
     while (!remote.isEmpty()) {
       Remote first = remote.remove(0);
-      Optional<Refusal> refusal = refusal(first.value, first.force, chosenAt, caughtUpFrom);
-      if (refusal.isEmpty()) {
+      Refusal refusal = refusal(first.value, first.force, chosenAt, caughtUpFrom);
+      if (refusal == null) {
         return first.value;
       }
       Message.ChangeRefused answer =
-          new Message.ChangeRefused(ballot, first.id, refusal.get().status, refusal.get().detail);
+          new Message.ChangeRefused(ballot, first.id, refusal.status, refusal.detail);
       refused.put(new Id(first.node, first.id), answer);
       out.send(first.node, answer);
     }
@@ -214,61 +214,45 @@ final class PendingChanges {
 
   private record Refusal(Status status, String detail) {}
 
-  private Optional<Refusal> refusal(
+  private @Nullable Refusal refusal(
       Value value, boolean force, Map<Integer, Long> chosenAt, long caughtUpFrom) {
     Value.Change change = value.change();
     Membership now = state.membership();
     // A change that is proposed twice must take effect only once. Rule M1.
     if (change.expected() != now.version()) {
-      return Optional.of(
-          new Refusal(
-              Status.CONFLICT,
-              "the change was made for membership version "
-                  + change.expected()
-                  + ", and the version is "
-                  + now.version()));
+      String made = "the change was made for membership version " + change.expected();
+      return new Refusal(Status.CONFLICT, made + ", and the version is " + now.version());
     }
-    Optional<Membership> next = BuiltInState.apply(now, now.version() + 1, change.steps());
-    if (next.isEmpty()) {
-      return Optional.of(
-          new Refusal(
-              Status.CONFLICT,
-              "the change adds a node that is a member, removes one that is not, or leaves no"
-                  + " member; the members are "
-                  + now.members()));
+    Membership next = BuiltInState.apply(now, now.version() + 1, change.steps()).orElse(null);
+    if (next == null) {
+      return new Refusal(
+          Status.CONFLICT,
+          "the change adds a node that is a member, removes one that is not, or leaves no member;"
+              + " the members are "
+              + now.members());
     }
-    List<Member> behind = new ArrayList<>();
-    for (Member member : next.get().members()) {
-      boolean caughtUp =
-          member.nodeId() == self
-              || chosenAt.getOrDefault(member.nodeId(), Long.MIN_VALUE) >= caughtUpFrom;
-      if (!caughtUp) {
-        behind.add(member);
-      }
+    List<Integer> full = MemberRoles.of(next, isWitness).full();
+    if (full.isEmpty()) { // Only a full member can lead. Rule W2.
+      return new Refusal(Status.CONFLICT, "the change leaves only witnesses, which cannot lead");
     }
-    List<Integer> full = MemberRoles.of(next.get(), isWitness).full();
-    // Only a full member can lead. Rule W2.
-    if (full.isEmpty()) {
-      return Optional.of(
-          new Refusal(Status.CONFLICT, "the change leaves only witnesses, which cannot lead"));
-    }
-    int ready = next.get().members().size() - behind.size();
+    List<Member> behind =
+        next.members().stream()
+            .filter(each -> each.nodeId() != self)
+            .filter(each -> chosenAt.getOrDefault(each.nodeId(), Long.MIN_VALUE) < caughtUpFrom)
+            .toList();
     // The group could choose nothing after the change. Rule M4.
-    if (!force && ready < next.get().majority()) {
-      return Optional.of(
-          new Refusal(
-              Status.NOT_CAUGHT_UP,
-              "no majority of the new members has caught up; these lag, do not answer or do not"
-                  + " vote: "
-                  + behind));
+    if (!force && next.members().size() - behind.size() < next.majority()) {
+      return new Refusal(
+          Status.NOT_CAUGHT_UP,
+          "no majority of the new members has caught up; these lag, do not answer or do not vote: "
+              + behind);
     }
     if (!force && behind.stream().map(Member::nodeId).toList().containsAll(full)) {
-      return Optional.of(
-          new Refusal(
-              Status.NOT_CAUGHT_UP,
-              "of the new members, only witnesses have caught up; these have not: " + behind));
+      return new Refusal(
+          Status.NOT_CAUGHT_UP,
+          "of the new members, only witnesses have caught up; these have not: " + behind);
     }
-    return Optional.empty();
+    return null;
   }
 
   /** A change was executed. Answers the requests that were made for an earlier epoch. Rule M1. */
@@ -288,26 +272,24 @@ final class PendingChanges {
 
   /** Called when a checkpoint was loaded. A checkpoint does not show which changes took effect. */
   void covered() {
+    long version = state.membership().version();
+    String unknown = "a checkpoint with membership version " + version + " was loaded";
+    timeOut(
+        each -> each.value.change().expected() < version,
+        unknown + ", which does not say whether the change took effect");
+  }
+
+  private void timeOut(Predicate<Own> isLate, String detail) {
     for (Map.Entry<Long, Own> each : List.copyOf(own.entrySet())) {
-      if (each.getValue().value.change().expected() < state.membership().version()) {
-        answer(
-            each.getKey(),
-            Status.TIMEOUT,
-            0,
-            "a checkpoint with membership version "
-                + state.membership().version()
-                + " was loaded, which does not say whether the change took effect");
+      if (isLate.test(each.getValue())) {
+        answer(each.getKey(), Status.TIMEOUT, 0, detail);
       }
     }
   }
 
   private void conflict(long id) {
-    answer(
-        id,
-        Status.CONFLICT,
-        0,
-        "another change took effect first; the membership version is "
-            + state.membership().version());
+    String version = "the membership version is " + state.membership().version();
+    answer(id, Status.CONFLICT, 0, "another change took effect first; " + version);
   }
 
   private void answer(long id, Status status, long instance, String detail) {
@@ -329,15 +311,9 @@ final class PendingChanges {
   }
 
   void due(long now) {
-    for (Map.Entry<Long, Own> each : List.copyOf(own.entrySet())) {
-      if (each.getValue().deadline - now <= 0) {
-        answer(
-            each.getKey(),
-            Status.TIMEOUT,
-            0,
-            "not executed before its deadline; it may still be executed");
-      }
-    }
+    timeOut(
+        each -> each.deadline - now <= 0,
+        "not executed before its deadline; it may still be executed");
     if (retry.due(now)) {
       Map<Integer, Boolean> repeats = new HashMap<>();
       own.values()

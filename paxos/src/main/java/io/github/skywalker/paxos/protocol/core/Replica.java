@@ -342,7 +342,7 @@ public final class Replica {
         isStarted = true;
         learner.start();
       }
-      event.to(events);
+      take(event);
       settle();
       return out.take();
     } catch (Invariant.Breach breach) {
@@ -549,7 +549,10 @@ public final class Replica {
     }
   }
 
-  private void stop() {
+  private void stop(boolean writesHint) {
+    if (writesHint && haltReason == null && !disagreement.isOpen()) {
+      acceptor.keepPromise(); // The record of the promise holds the hint.
+    }
     instances.setLagBudget(null); // Not at a halt: a halted group keeps its votes in memory.
     if (haltReason == null) {
       end(Status.STOPPED, "the group was closed");
@@ -563,192 +566,137 @@ public final class Replica {
     requests.end(status, reason);
   }
 
-  private final Event.Handler events =
-      new Event.Handler() {
-        @Override
-        public void received(Event.Received event) {
-          if (haltReason == null) {
-            dispatcher.take(event.from(), event.message(), now);
-          } else if (!isDropped && event.message() instanceof Message.Release given) {
-            // The peer repeats the release until it is acknowledged.
-            out.send(event.from(), new Message.Released(given.ballot()));
-          }
-        }
+  /* Events. */
 
-        @Override
-        public void tick(Event.Tick event) {
-          instances.fitShare();
-          if (haltReason == null) {
-            releases.due(now);
-            proposer.due(now);
-            learner.due(now);
-            disagreement.due(now);
-            if (requests.due(now)) {
-              proposer.requireValue();
-            }
-          }
-        }
+  private void take(Event event) {
+    switch (event) {
+      case Event.Received(int from, Message message) -> received(from, message);
+      case Event.Synced(long serial) -> synced(serial);
+      case Event.Propose(var proposals) -> propose(proposals);
+      case Event.Tick _ -> tick();
+      // A replica that has ended ignores these events.
+      case Event.Read _,
+          Event.GrantsChanged _,
+          Event.PeerChosen _,
+          Event.Connected _,
+          Event.Recalled _,
+          Event.Deleted _,
+          Event.PeerChecksum _,
+          Event.Contradicted _,
+          Event.WriteHint _
+          when haltReason != null -> {}
+      case Event.Read read -> requests.reads().read(read);
+      case Event.ReadsGivenUp(var reads) -> requests.reads().giveUp(reads, now);
+      case Event.WakeUp asked -> time.wakeUp(asked);
+      case Event.ChangeMembership asked -> changeMembership(asked);
+      case Event.Retire asked -> proposer.retire(asked, now);
+      case Event.GrantsChanged _ -> {
+        lease.grantsChanged();
+        proposer.confirmLease(now);
+      }
+      case Event.PeerChosen told -> peerChosen(told);
+      case Event.Connected(int node) -> connected(node);
+      case Event.Recalled(long first, var values) -> learner.recalled(first, values, now);
+      case Event.Deleted(int node) -> disagreement.deleted(node);
+      case Event.PeerChecksum(int node, long at, int sum) -> learner.checksum(node, at, sum, now);
+      case Event.Contradicted(int node) -> disagreement.contradicted(node);
+      case Event.Install checkpoint -> install(checkpoint);
+      case Event.LogStalled stalled -> logStalled(stalled.reason());
+      case Event.WriteHint _ -> {
+        acceptor.keepPromise(); // The record of the promise holds the hint.
+        var _ = out.awaitDurable();
+      }
+      case Event.Halt(String reason) -> halt(reason);
+      case Event.Drop _ -> drop();
+      case Event.Stop(boolean writesHint) -> stop(writesHint);
+    }
+  }
 
-        @Override
-        public void synced(Event.Synced event) {
-          out.synced(event.serial());
-          if (haltReason == null) {
-            proposer.synced(now);
-            directVotes.synced();
-          }
-        }
+  private void received(int from, Message message) {
+    if (haltReason == null) {
+      dispatcher.take(from, message, now);
+    } else if (!isDropped && message instanceof Message.Release given) {
+      // The peer repeats the release until it is acknowledged.
+      out.send(from, new Message.Released(given.ballot()));
+    }
+  }
 
-        @Override
-        public void propose(Event.Propose event) {
-          event.proposals().forEach(requests.ownEntries()::propose);
-          if (haltReason != null) {
-            requests.ownEntries().end(lastStatus, haltReason);
-          }
-        }
+  private void tick() {
+    instances.fitShare();
+    if (haltReason == null) {
+      releases.due(now);
+      proposer.due(now);
+      learner.due(now);
+      disagreement.due(now);
+      if (requests.due(now)) {
+        proposer.requireValue();
+      }
+    }
+  }
 
-        @Override
-        public void read(Event.Read event) {
-          if (haltReason == null) {
-            requests.reads().read(event);
-          }
-        }
+  private void synced(long serial) {
+    out.synced(serial);
+    if (haltReason == null) {
+      proposer.synced(now);
+      directVotes.synced();
+    }
+  }
 
-        @Override
-        public void readsGivenUp(Event.ReadsGivenUp event) {
-          requests.reads().giveUp(event.reads(), now);
-        }
+  private void propose(List<Event.Proposal> proposals) {
+    proposals.forEach(requests.ownEntries()::propose);
+    if (haltReason != null) {
+      requests.ownEntries().end(lastStatus, haltReason);
+    }
+  }
 
-        @Override
-        public void changeMembership(Event.ChangeMembership event) {
-          requests.changes().change(event);
-          if (haltReason != null) {
-            requests.changes().stop(lastStatus, haltReason);
-          }
-        }
+  private void changeMembership(Event.ChangeMembership asked) {
+    requests.changes().change(asked);
+    if (haltReason != null) {
+      requests.changes().stop(lastStatus, haltReason);
+    }
+  }
 
-        @Override
-        public void retire(Event.Retire event) {
-          proposer.retire(event, now);
-        }
+  private void peerChosen(Event.PeerChosen told) {
+    int node = told.node();
+    failover.told(node, told.boot(), told.fastFailover());
+    learner.votes(node, told.participation() == Participation.VOTES);
+    proposer.peerReported(now);
+    if (told.participation() == Participation.ENDED) {
+      disagreement.ended(node);
+      dispatcher.ended(node, told.boot(), told.chosenUpTo(), now);
+    } else {
+      disagreement.tell(node); // The node has not halted, so the last message may be lost.
+      dispatcher.heard(node, told.chosenUpTo(), now);
+    }
+  }
 
-        @Override
-        public void grantsChanged(Event.GrantsChanged event) {
-          if (haltReason == null) {
-            lease.grantsChanged();
-            proposer.confirmLease(now);
-          }
-        }
+  private void connected(int node) {
+    releases.connected(node, now);
+    learner.connected(node, now);
+    disagreement.connected(node);
+    requests.connected(node);
+    Phase2 present = proposer.phase2();
+    if (present != null) {
+      present.connected(node);
+    }
+  }
 
-        @Override
-        public void peerChosen(Event.PeerChosen event) {
-          if (haltReason != null) {
-            return;
-          }
-          failover.told(event.node(), event.boot(), event.fastFailover());
-          learner.votes(event.node(), event.participation() == Participation.VOTES);
-          proposer.peerReported(now);
-          if (event.participation() == Participation.ENDED) {
-            disagreement.ended(event.node());
-            dispatcher.ended(event.node(), event.boot(), event.chosenUpTo(), now);
-          } else {
-            disagreement.tell(
-                event.node()); // The node has not halted, so the last message may be lost.
-            dispatcher.heard(event.node(), event.chosenUpTo(), now);
-          }
-        }
+  private void logStalled(@Nullable String reason) {
+    stall = reason;
+    acceptor.setStalled(stall != null);
+    if (haltReason == null && stall == null) {
+      learner.askAgain(now);
+    }
+  }
 
-        @Override
-        public void connected(Event.Connected event) {
-          if (haltReason == null) {
-            releases.connected(event.node(), now);
-            learner.connected(event.node(), now);
-            disagreement.connected(event.node());
-            requests.connected(event.node());
-            Phase2 present = proposer.phase2();
-            if (present != null) {
-              present.connected(event.node());
-            }
-          }
-        }
-
-        @Override
-        public void recalled(Event.Recalled event) {
-          if (haltReason == null) {
-            learner.recalled(event.first(), event.values(), now);
-          }
-        }
-
-        @Override
-        public void deleted(Event.Deleted event) {
-          if (haltReason == null) {
-            disagreement.deleted(event.node());
-          }
-        }
-
-        @Override
-        public void peerChecksum(Event.PeerChecksum event) {
-          if (haltReason == null) {
-            learner.checksum(event.node(), event.instance(), event.checksum(), now);
-          }
-        }
-
-        @Override
-        public void contradicted(Event.Contradicted event) {
-          if (haltReason == null) {
-            disagreement.contradicted(event.node());
-          }
-        }
-
-        @Override
-        public void install(Event.Install event) {
-          Replica.this.install(event);
-        }
-
-        @Override
-        public void logStalled(Event.LogStalled event) {
-          stall = event.reason();
-          acceptor.setStalled(stall != null);
-          if (haltReason == null && stall == null) {
-            learner.askAgain(now);
-          }
-        }
-
-        @Override
-        public void wakeUp(Event.WakeUp event) {
-          time.wakeUp(event);
-        }
-
-        @Override
-        public void writeHint(Event.WriteHint event) {
-          if (haltReason == null) {
-            acceptor.keepPromise(); // The record of the promise holds the hint.
-            var _ = out.awaitDurable();
-          }
-        }
-
-        @Override
-        public void halt(Event.Halt event) {
-          Replica.this.halt(event.reason());
-        }
-
-        @Override
-        public void drop(Event.Drop event) {
-          isDropped = true;
-          Replica.this.stop();
-          // Rule D9: the instance that a returning replica must learn before it votes.
-          long known = state.membership().contains(options.self()) ? instances.top() : 0;
-          known = Math.max(known, Math.max(lostUpTo, instances.chosenUpTo()));
-          out.write(new Write.Promised(acceptor.promised(), true, known));
-        }
-
-        @Override
-        public void stop(Event.Stop event) {
-          if (event.writesHint() && haltReason == null && !disagreement.isOpen()) {
-            acceptor.keepPromise(); // The record of the promise holds the hint.
-          }
-          Replica.this.stop();
-        }
-      };
+  private void drop() {
+    isDropped = true;
+    stop(false);
+    // Rule D9: the instance that a returning replica must learn before it votes.
+    long known = state.membership().contains(options.self()) ? instances.top() : 0;
+    known = Math.max(known, Math.max(lostUpTo, instances.chosenUpTo()));
+    out.write(new Write.Promised(acceptor.promised(), true, known));
+  }
 
   /* State for the node and for reports. */
 

@@ -64,11 +64,8 @@ public final class FullDisks {
     for (Member member : members.members()) {
       String its = contents.get(member.nodeId());
       if (its != null && isUp.test(member.nodeId())) {
-        text.add(
-            "the disk of node "
-                + labels.ofNode(member.nodeId())
-                + " is full"
-                + (its.isEmpty() ? "" : " (" + its + ")"));
+        String disk = "the disk of node " + labels.ofNode(member.nodeId()) + " is full";
+        text.add(its.isEmpty() ? disk : disk + " (" + its + ")");
       }
     }
     return text.toString();

@@ -29,20 +29,14 @@ public record Measurement(
       largest = isLarger ? each : largest;
     }
     long other = capacity - free - log - state - events;
-    return "state "
-        + mebibytes(state)
-        + ", events "
-        + mebibytes(events)
-        + " ("
-        + mebibytes(events - unheld)
-        + " held by consumers), log "
-        + mebibytes(log)
-        + (capacity > 0 ? ", other files " + mebibytes(other) : "")
-        + ", free "
-        + mebibytes(free)
-        + (largest == null
-            ? ""
-            : "; the largest group is " + largest.id() + ", " + mebibytes(totalBytes(largest)));
+    String text =
+        "state %s, events %s (%s held by consumers), log %s"
+            .formatted(
+                mebibytes(state), mebibytes(events), mebibytes(events - unheld), mebibytes(log));
+    text += (capacity > 0 ? ", other files " + mebibytes(other) : "") + ", free " + mebibytes(free);
+    return largest == null
+        ? text
+        : text + "; the largest group is " + largest.id() + ", " + mebibytes(totalBytes(largest));
   }
 
   private static long stateBytes(GroupUsage group) {

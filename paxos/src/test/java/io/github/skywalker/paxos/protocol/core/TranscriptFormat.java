@@ -14,19 +14,81 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /** Formats messages, writes and outcomes for transcripts. */
-final class TranscriptFormat implements Message.Handler {
+final class TranscriptFormat {
 
   private static final long MS = 1_000_000;
-
-  private String said = "";
 
   private TranscriptFormat() {}
 
   static String of(Message message) {
-    TranscriptFormat words = new TranscriptFormat();
-    message.to(words, 0);
+    String said = fieldsOf(message);
     String kind = message.getClass().getSimpleName();
-    return words.said.isEmpty() ? kind : kind + " " + words.said;
+    return said.isEmpty() ? kind : kind + " " + said;
+  }
+
+  private static String fieldsOf(Message any) {
+    return switch (any) {
+      case Message.Canvass it -> it.ballot() + " from " + it.first();
+      case Message.Favour it -> it.ballot() + ", knows " + it.chosenUpTo();
+      case Message.Prepare it ->
+          it.ballot()
+              + " from "
+              + it.first()
+              + (it.from() == it.first() ? "" : ", told up to " + (it.from() - 1));
+      case Message.Promise it -> {
+        String part =
+            it.from() == it.first() && it.next() == 0
+                ? ""
+                : " part " + it.from() + (it.next() == 0 ? " to end" : " to before " + it.next());
+        yield it.ballot()
+            + " from "
+            + it.first()
+            + part
+            + " "
+            + reports(it.reports())
+            + of(it.stamp())
+            + (it.waitNanos() == 0 ? "" : ", wait " + it.waitNanos() / 1_000_000 + " ms");
+      }
+      case Message.Reject it -> it.ballot() + ", promised " + it.promised();
+      case Message.Leased it -> it.ballot() + " for " + it.leftNanos() / MS + " ms";
+      case Message.Behind it -> it.ballot() + ", knows " + it.chosenUpTo();
+      case Message.Untaught it -> it.ballot() + ", knows " + it.chosenUpTo();
+      case Message.Accept it ->
+          it.ballot()
+              + " "
+              + it.instance()
+              + ": "
+              + of(it.value())
+              + ", up to "
+              + it.upTo()
+              + (it.learners() == 0 ? "" : ", learners " + Long.toBinaryString(it.learners()));
+      case Message.Voted it -> it.ballot() + " up to " + it.upTo();
+      case Message.Leads it -> it.ballot() + " at " + it.index() + " #" + (it.id() & 0xFFFF);
+      case Message.Accepted it -> it.ballot() + " " + it.instance() + " " + of(it.stamp());
+      case Message.Chosen it -> it.ballot() + " up to " + it.upTo();
+      case Message.Learn it -> "from " + it.from();
+      case Message.Learned it ->
+          LongStream.range(0, it.values().size())
+                  .mapToObj(i -> (it.first() + i) + ": " + of(it.values().get((int) i)))
+                  .collect(Collectors.joining("; ", "{", "}"))
+              + ", knows "
+              + it.chosenUpTo();
+      case Message.Forward it ->
+          it.entries().stream().map(TranscriptFormat::of).collect(Collectors.joining(" "));
+      case Message.Change it ->
+          "to " + it.ballot() + ": " + of(it.value()) + (it.force() ? " forced" : "");
+      case Message.ChangeRefused it ->
+          "by " + it.ballot() + ": " + it.status() + ", " + it.detail();
+      case Message.Confirm it -> it.ballot() + " #" + (it.ticket() & 0xFFFF);
+      case Message.Confirmed it ->
+          it.ballot() + " #" + (it.ticket() & 0xFFFF) + " " + of(it.stamp());
+      case Message.Release it -> it.ballot().toString();
+      case Message.Released it -> it.ballot().toString();
+      case Message.Read it ->
+          (it.majority() ? "with majority #" : "with lease #") + (it.id() & 0xFFFF);
+      case Message.ReadAt it -> it.index() + " #" + (it.id() & 0xFFFF);
+      case Message.Succeed it -> it.ballot().toString();
+    };
   }
 
   static String of(Value value) {
@@ -141,149 +203,5 @@ final class TranscriptFormat implements Message.Handler {
                 + ": "
                 + of(it.value()))
         .collect(Collectors.joining("; ", "{", "}"));
-  }
-
-  @Override
-  public void canvass(int from, Message.Canvass it) {
-    said = it.ballot() + " from " + it.first();
-  }
-
-  @Override
-  public void favour(int from, Message.Favour it) {
-    said = it.ballot() + ", knows " + it.chosenUpTo();
-  }
-
-  @Override
-  public void prepare(int from, Message.Prepare it) {
-    said = it.ballot() + " from " + it.first();
-    said += it.from() == it.first() ? "" : ", told up to " + (it.from() - 1);
-  }
-
-  @Override
-  public void promise(int from, Message.Promise it) {
-    String part =
-        it.from() == it.first() && it.next() == 0
-            ? ""
-            : " part " + it.from() + (it.next() == 0 ? " to end" : " to before " + it.next());
-    said =
-        it.ballot()
-            + " from "
-            + it.first()
-            + part
-            + " "
-            + reports(it.reports())
-            + of(it.stamp())
-            + (it.waitNanos() == 0 ? "" : ", wait " + it.waitNanos() / 1_000_000 + " ms");
-  }
-
-  @Override
-  public void reject(int from, Message.Reject it) {
-    said = it.ballot() + ", promised " + it.promised();
-  }
-
-  @Override
-  public void leased(int from, Message.Leased it) {
-    said = it.ballot() + " for " + it.leftNanos() / MS + " ms";
-  }
-
-  @Override
-  public void behind(int from, Message.Behind it) {
-    said = it.ballot() + ", knows " + it.chosenUpTo();
-  }
-
-  @Override
-  public void untaught(int from, Message.Untaught it) {
-    said = it.ballot() + ", knows " + it.chosenUpTo();
-  }
-
-  @Override
-  public void accept(int from, Message.Accept it) {
-    said = it.ballot() + " " + it.instance() + ": " + of(it.value()) + ", up to " + it.upTo();
-    said += it.learners() == 0 ? "" : ", learners " + Long.toBinaryString(it.learners());
-  }
-
-  @Override
-  public void voted(int from, Message.Voted it) {
-    said = it.ballot() + " up to " + it.upTo();
-  }
-
-  @Override
-  public void leads(int from, Message.Leads it) {
-    said = it.ballot() + " at " + it.index() + " #" + (it.id() & 0xFFFF);
-  }
-
-  @Override
-  public void accepted(int from, Message.Accepted it) {
-    said = it.ballot() + " " + it.instance() + " " + of(it.stamp());
-  }
-
-  @Override
-  public void chosen(int from, Message.Chosen it) {
-    said = it.ballot() + " up to " + it.upTo();
-  }
-
-  @Override
-  public void learn(int from, Message.Learn it) {
-    said = "from " + it.from();
-  }
-
-  @Override
-  public void learned(int from, Message.Learned it) {
-    said =
-        LongStream.range(0, it.values().size())
-                .mapToObj(i -> (it.first() + i) + ": " + of(it.values().get((int) i)))
-                .collect(Collectors.joining("; ", "{", "}"))
-            + ", knows "
-            + it.chosenUpTo();
-  }
-
-  @Override
-  public void forward(int from, Message.Forward it) {
-    said = it.entries().stream().map(TranscriptFormat::of).collect(Collectors.joining(" "));
-  }
-
-  @Override
-  public void change(int from, Message.Change it) {
-    said = "to " + it.ballot() + ": " + of(it.value()) + (it.force() ? " forced" : "");
-  }
-
-  @Override
-  public void changeRefused(int from, Message.ChangeRefused it) {
-    said = "by " + it.ballot() + ": " + it.status() + ", " + it.detail();
-  }
-
-  @Override
-  public void confirm(int from, Message.Confirm it) {
-    said = it.ballot() + " #" + (it.ticket() & 0xFFFF);
-  }
-
-  @Override
-  public void confirmed(int from, Message.Confirmed it) {
-    said = it.ballot() + " #" + (it.ticket() & 0xFFFF) + " " + of(it.stamp());
-  }
-
-  @Override
-  public void release(int from, Message.Release it) {
-    said = it.ballot().toString();
-  }
-
-  @Override
-  public void released(int from, Message.Released it) {
-    said = it.ballot().toString();
-  }
-
-  @Override
-  public void read(int from, Message.Read it) {
-    said = (it.majority() ? "with majority #" : "with lease #") + (it.id() & 0xFFFF);
-  }
-
-  @Override
-  public void readAt(int from, Message.ReadAt it) {
-    said = it.index() + " #" + (it.id() & 0xFFFF);
-  }
-
-  @Override
-  public void succeed(int from, Message.Succeed it) {
-    said = it.ballot().toString();
   }
 }
