@@ -352,13 +352,17 @@ public interface Catalog {
    * @throws IllegalArgumentException if it is invalid
    */
   static String checkName(String what, String name) {
-    Checks.between("The length of " + what, name.length(), 1, MAX_NAME_CHARACTERS);
+    // Each message to a key checks a name, so the texts are built only for an error.
+    if (name.isEmpty() || name.length() > MAX_NAME_CHARACTERS) {
+      Checks.between("The length of " + what, name.length(), 1, MAX_NAME_CHARACTERS);
+    }
+    boolean isValid = name.equals(name.strip());
+    for (int i = 0; i < name.length(); i = name.offsetByCodePoints(i, 1)) {
+      int c = name.codePointAt(i);
+      isValid &= !Character.isISOControl(c) && Character.getType(c) != Character.SURROGATE;
+    }
     Checks.that(
-        name.equals(name.strip())
-            && name.codePoints()
-                .noneMatch(
-                    c -> Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE),
-        what + " must have no control characters, and no white space at its ends");
+        isValid, () -> what + " must have no control characters, and no white space at its ends");
     return name;
   }
 }

@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -31,9 +29,7 @@ public record Shard(String name, int index, int count) {
   public static final int MAX_NAME_CHARACTERS = 180;
 
   private static final String SEPARATOR = "/shard-";
-  private static final Pattern GROUP =
-      Pattern.compile(
-          "(.+)" + SEPARATOR + "(0|[1-9][0-9]{0,3})-of-([1-9][0-9]{0,3})", Pattern.DOTALL);
+  private static final String OF = "-of-";
 
   /**
    * Checks the components.
@@ -111,18 +107,19 @@ public record Shard(String name, int index, int count) {
 
   /** Returns the shard that a group is; empty for any other group. */
   public static Optional<Shard> ofGroup(String group) {
-    if (!group.contains(SEPARATOR)) {
+    int endOfName = group.indexOf(SEPARATOR);
+    int endOfIndex = group.lastIndexOf(OF);
+    if (endOfName < 0 || endOfIndex < endOfName + SEPARATOR.length()) {
       return Optional.empty();
     }
-    Matcher parts = GROUP.matcher(group);
     try {
-      return parts.matches()
-          ? Optional.of(
-              new Shard(
-                  parts.group(1),
-                  Integer.parseInt(parts.group(2)),
-                  Integer.parseInt(parts.group(3))))
-          : Optional.empty();
+      Shard shard =
+          new Shard(
+              group.substring(0, endOfName),
+              Integer.parseInt(group, endOfName + SEPARATOR.length(), endOfIndex, 10),
+              Integer.parseInt(group, endOfIndex + OF.length(), group.length(), 10));
+      // A number has only one spelling.
+      return shard.group().equals(group) ? Optional.of(shard) : Optional.empty();
     } catch (IllegalArgumentException impossibleShard) {
       return Optional.empty();
     }
@@ -130,7 +127,7 @@ public record Shard(String name, int index, int count) {
 
   /** Returns the name of the shard's group, such as {@code accounts/shard-7-of-64}. */
   public String group() {
-    return name + SEPARATOR + index + "-of-" + count;
+    return name + SEPARATOR + index + OF + count;
   }
 
   /** Returns the names of the groups of all shards with this name and count, by their indexes. */
