@@ -200,7 +200,7 @@
       <properties>
         <jraft.version>${rheakv.version}</jraft.version>
         <peers.command>ycsb</peers.command>
-        <peers.systems>etcd,rheakv</peers.systems>
+        <peers.systems>etcd,rheakv,rheakv-3-regions,rheakv-12-regions</peers.systems>
       </properties>
     </profile>
     <!-- Compares the change feed with the watch of etcd. -->

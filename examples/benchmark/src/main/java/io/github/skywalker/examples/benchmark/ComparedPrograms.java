@@ -49,8 +49,9 @@ final class ComparedPrograms {
       paramLabel = "SYSTEM",
       split = ",",
       description =
-          "other systems: etcd; for store compare, store steady and ycsb also rheakv; for sites and"
-              + " groups sofajraft; for locks also curator")
+          "other systems: etcd; for store compare, store steady and ycsb also rheakv; for ycsb also"
+              + " rheakv-3-regions and rheakv-12-regions; for sites and groups sofajraft; for locks"
+              + " also curator")
   private @Nullable List<String> peers;
 
   @Option(
@@ -63,7 +64,8 @@ final class ComparedPrograms {
    * Returns the command that starts each system, by its name. The library comes first.
    *
    * @param own the main class for the library
-   * @param known the main classes in the module {@code peers}, by the names of their systems
+   * @param known the main classes in the module {@code peers}, with any first arguments, by the
+   *     names of their systems
    */
   Map<String, List<String>> commands(Class<?> own, Map<String, String> known) {
     List<String> options = new ArrayList<>(List.of(javaOptions.split(" ", -1)));
@@ -107,6 +109,6 @@ final class ComparedPrograms {
   }
 
   private static List<String> program(List<String> java, List<String> options, String main) {
-    return Stream.of(java, options, List.of(main)).flatMap(List::stream).toList();
+    return Stream.of(java, options, List.of(main.split(" ", -1))).flatMap(List::stream).toList();
   }
 }

@@ -47,6 +47,8 @@ final class TablesCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     if (window < 0) {
       throw new IllegalArgumentException("--window must not be negative");
+    } else if (rounds.shards.size() > 1) {
+      throw new IllegalArgumentException("--shards takes one number in this command");
     }
     List<String> lines = new ArrayList<>();
     for (var system : rounds.systems(Map.of()).entrySet()) {
@@ -70,8 +72,9 @@ final class TablesCommand implements Callable<Integer> {
     return CommandLine.ExitCode.OK;
   }
 
-  private static String line(String system, Mix mix, Map<String, List<Round>> layouts) {
-    List<Round> tables = requireNonNull(layouts.get(SkywalkerRows.TABLES));
+  private String line(String system, Mix mix, Map<String, List<Round>> layouts) {
+    List<Round> tables =
+        requireNonNull(layouts.get(SkywalkerRows.tables(rounds.shards.getFirst())));
     List<Round> bytes = requireNonNull(layouts.get(SkywalkerRows.BYTES));
     double[] ratios =
         IntStream.range(0, tables.size())

@@ -2,6 +2,7 @@ package io.github.skywalker.examples.benchmark;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Joiner;
 import com.google.common.collect.Lists;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.examples.benchmark.limit.LimitMeter;
@@ -46,8 +47,9 @@ final class YcsbRounds {
   @Option(
       names = "--shards",
       paramLabel = "N",
-      description = "shards of the library; default ${DEFAULT-VALUE}")
-  private int shards;
+      split = ",",
+      description = "shards of the library; ycsb measures each number; default ${DEFAULT-VALUE}")
+  List<Integer> shards;
 
   @Option(
       names = "--state",
@@ -76,13 +78,14 @@ final class YcsbRounds {
       description = "measurements of each workload; default ${DEFAULT-VALUE}")
   private int rounds = 5;
 
-  YcsbRounds(int defaultShards) {
-    this.shards = defaultShards;
+  YcsbRounds(Integer... defaultShards) {
+    this.shards = List.of(defaultShards);
   }
 
   /** Returns the command of each system by its name: the library in each state, and the peers. */
   Map<String, List<String>> systems(Map<String, String> peers) throws IOException {
-    if (shards < 1 || shards > Shard.MAX_COUNT) {
+    if (shards.isEmpty()
+        || shards.stream().anyMatch(count -> count < 1 || count > Shard.MAX_COUNT)) {
       throw new IllegalArgumentException("--shards must be between 1 and " + Shard.MAX_COUNT);
     } else if (records < 1 || threads < 1 || rounds < 1 || duration.toMillis() < 1) {
       throw new IllegalArgumentException(
@@ -94,7 +97,8 @@ final class YcsbRounds {
     for (State state : states) {
       systems.put(
           ComparedPrograms.LIBRARY + (state == State.MEMORY ? " in memory" : " on RocksDB"),
-          Stream.concat(own.stream(), Stream.of(state.name(), String.valueOf(shards))).toList());
+          Stream.concat(own.stream(), Stream.of(state.name(), Joiner.on(',').join(shards)))
+              .toList());
     }
     systems.putAll(commands);
     LimitMeter.checkIsDisk(Files.createDirectories(programs.data));

@@ -62,7 +62,7 @@ final class YcsbCommandTest {
 
     for (String system : List.of("skywalker in memory", "skywalker on RocksDB")) {
       for (Mix mix : Mix.values()) {
-        assertHasRow(text, mix.name(), system, "records and tables", RATE);
+        assertHasRow(text, mix.name(), system, "tables in 2 shards", RATE);
       }
       assertTrue(Files.readString(chart).contains(system));
     }
@@ -88,7 +88,8 @@ final class YcsbCommandTest {
   @Test
   void anUnknownPeerIsRefused() {
     assertEquals(
-        "--peer: expected etcd or rheakv; got other", execute(1, "ycsb", "--peer=other").strip());
+        "--peer: expected etcd or rheakv or rheakv-12-regions or rheakv-3-regions; got other",
+        execute(1, "ycsb", "--peer=other").strip());
     assertEquals(
         "--peer: this command measures only the library",
         execute(1, "tables", "--peer=etcd").strip());

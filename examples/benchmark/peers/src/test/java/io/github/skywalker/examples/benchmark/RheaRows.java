@@ -21,80 +21,91 @@ final class RheaRows {
 
   private RheaRows() {}
 
+  /** Runs the worker. The arguments are the number of regions, and its own ones. */
   public static void main(String[] arguments) {
-    RheaStore.exitAfter(answers -> YcsbWorker.serve(RheaRows::start, List.of(arguments), answers));
+    int regions = Integer.parseInt(arguments[0]);
+    RheaStore.exitAfter(answers ->
+        YcsbWorker.serve(
+            (directory, started) -> start(regions, directory, started),
+            List.of(arguments).subList(1, arguments.length),
+            answers));
   }
 
-  private static Map<String, YcsbWorker.Layout> start(Path directory, List<Closeable> started)
-      throws IOException {
-    RheaKVStore client = RheaStore.connect(directory, started);
+  /** Spreads the rows evenly over the regions, as the hash of the library's shards does. */
+  private static String placed(String key, int regions) {
+    return RheaStore.startOf(Math.floorMod(key.hashCode(), regions)) + key;
+  }
+
+  private static Map<String, YcsbWorker.Layout> start(
+      int regions, Path directory, List<Closeable> started) throws IOException {
+    RheaKVStore client = RheaStore.connect(directory, started, regions);
     started.add(client::shutdown);
     return Map.of(
-        "a key for each row", () -> new KeyForRow(client),
-        "a key for each field", () -> new KeyForField(client));
+        "a key for each row", () -> new KeyForRow(client, regions),
+        "a key for each field", () -> new KeyForField(client, regions));
   }
 
   /** A read gets one key. An update reads the row, and writes it if it is still the same. */
-  private record KeyForRow(RheaKVStore client) implements RowStore {
+  private record KeyForRow(RheaKVStore client, int regions) implements RowStore {
     @Override
     public CompletableFuture<?> insert(String key, Map<String, byte[]> fields) {
-      return stored(client.put(bytes("r" + key), RowBytes.encode(fields)));
+      return stored(client.put(bytes(placed("r" + key, regions)), RowBytes.encode(fields)));
     }
 
     @Override
     public CompletableFuture<?> update(String key, String field, byte[] value) {
-      return replace(bytes("r" + key), bytes(field), value);
+      return replace(bytes(placed("r" + key, regions)), bytes(field), value);
     }
 
     private CompletableFuture<Boolean> replace(byte[] key, byte[] name, byte[] value) {
       return client
           .get(key, LINEARIZABLE)
           .thenCompose(row -> client.compareAndPut(key, row, RowBytes.with(row, name, value)))
-          .thenCompose(
-              isStored ->
-                  isStored ? CompletableFuture.completedFuture(true) : replace(key, name, value));
+          .thenCompose(isStored ->
+              isStored ? CompletableFuture.completedFuture(true) : replace(key, name, value));
     }
 
     @Override
     public CompletableFuture<Map<String, byte[]>> read(String key) {
       return client
-          .get(bytes("r" + key), LINEARIZABLE)
+          .get(bytes(placed("r" + key, regions)), LINEARIZABLE)
           .thenApply(row -> row == null ? Map.of() : RowBytes.decode(row));
     }
   }
 
   /** An update is one put. A read scans the row's keys. */
-  private record KeyForField(RheaKVStore client) implements RowStore {
+  private record KeyForField(RheaKVStore client, int regions) implements RowStore {
     @Override
     public CompletableFuture<?> insert(String key, Map<String, byte[]> fields) {
       return stored(
           client.put(
               fields.entrySet().stream()
-                  .map(field -> new KVEntry(bytes(key + "/" + field.getKey()), field.getValue()))
+                  .map(field ->
+                      new KVEntry(
+                          bytes(placed(key, regions) + "/" + field.getKey()), field.getValue()))
                   .toList()));
     }
 
     @Override
     public CompletableFuture<?> update(String key, String field, byte[] value) {
-      return stored(client.put(bytes(key + "/" + field), value));
+      return stored(client.put(bytes(placed(key, regions) + "/" + field), value));
     }
 
     @Override
     public CompletableFuture<Map<String, byte[]>> read(String key) {
-      byte[] from = bytes(key + "/");
+      byte[] from = bytes(placed(key, regions) + "/");
       return client
-          .scan(from, bytes(key + (char) ('/' + 1)), LINEARIZABLE)
-          .thenApply(
-              entries -> {
-                Map<String, byte[]> fields = new HashMap<>();
-                for (KVEntry entry : entries) {
-                  byte[] name = entry.getKey();
-                  fields.put(
-                      new String(name, from.length, name.length - from.length, UTF_8),
-                      entry.getValue());
-                }
-                return fields;
-              });
+          .scan(from, bytes(placed(key, regions) + (char) ('/' + 1)), LINEARIZABLE)
+          .thenApply(entries -> {
+            Map<String, byte[]> fields = new HashMap<>();
+            for (KVEntry entry : entries) {
+              byte[] name = entry.getKey();
+              fields.put(
+                  new String(name, from.length, name.length - from.length, UTF_8),
+                  entry.getValue());
+            }
+            return fields;
+          });
     }
   }
 

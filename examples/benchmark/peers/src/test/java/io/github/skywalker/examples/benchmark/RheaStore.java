@@ -4,12 +4,12 @@ import com.alipay.sofa.jraft.JRaftUtils;
 import com.alipay.sofa.jraft.rhea.client.DefaultRheaKVStore;
 import com.alipay.sofa.jraft.rhea.client.RheaKVStore;
 import com.alipay.sofa.jraft.rhea.options.PlacementDriverOptions;
+import com.alipay.sofa.jraft.rhea.options.RegionEngineOptions;
 import com.alipay.sofa.jraft.rhea.options.RegionRouteTableOptions;
 import com.alipay.sofa.jraft.rhea.options.RheaKVStoreOptions;
 import com.alipay.sofa.jraft.rhea.options.RocksDBOptions;
 import com.alipay.sofa.jraft.rhea.options.StoreEngineOptions;
 import com.alipay.sofa.jraft.rhea.storage.KVEntry;
-import com.alipay.sofa.jraft.rhea.util.Constants;
 import com.google.common.primitives.Longs;
 import io.github.skywalker.examples.benchmark.store.Put;
 import io.github.skywalker.examples.benchmark.store.Store;
@@ -18,11 +18,15 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** RheaKV with one region and its own client, for the command {@code benchmark store compare}. */
 final class RheaStore implements Store {
+  /** The system property that tells a server the number of regions. */
+  private static final String REGIONS = "benchmark.regions";
+
   private final RheaKVStore client;
 
   /** The work of a process, which prints its answers to a stream. */
@@ -31,24 +35,37 @@ final class RheaStore implements Store {
   }
 
   private RheaStore(Path directory, List<Closeable> servers) throws IOException {
-    client = connect(directory, servers);
+    client = connect(directory, servers, 1);
   }
 
-  /** Starts three servers, and returns their client. */
-  static RheaKVStore connect(Path directory, List<Closeable> servers) throws IOException {
+  /** Starts three servers, and returns their client. See {@link #startOf} for the regions. */
+  static RheaKVStore connect(Path directory, List<Closeable> servers, int regions)
+      throws IOException {
     RheaKVStoreOptions options =
-        options(StoreWorker.startServers(RheaStore.class, directory, servers));
-    RegionRouteTableOptions route = new RegionRouteTableOptions();
-    route.setRegionId(Constants.DEFAULT_REGION_ID);
-    route.setInitialServerList(options.getInitialServerList());
-    options.getPlacementDriverOptions().setRegionRouteTableOptionsList(List.of(route));
+        options(
+            StoreWorker.startServers(
+                RheaStore.class, directory, servers, "-D" + REGIONS + "=" + regions));
+    List<RegionRouteTableOptions> routes = new ArrayList<>();
+    for (int region = 0; region < regions; region++) {
+      RegionRouteTableOptions route = new RegionRouteTableOptions();
+      route.setRegionId(region + 1L);
+      route.setStartKey(region == 0 ? null : startOf(region));
+      route.setEndKey(region + 1 == regions ? null : startOf(region + 1));
+      route.setInitialServerList(options.getInitialServerList());
+      routes.add(route);
+    }
+    options.getPlacementDriverOptions().setRegionRouteTableOptionsList(routes);
     return start(options);
   }
 
+  /** Returns a prefix of keys that belong to a region. */
+  static String startOf(int region) {
+    return Character.toString('a' + region);
+  }
+
   public static void main(String[] arguments) {
-    exitAfter(
-        answers ->
-            StoreWorker.serve(RheaStore::new, RheaStore::startServer, List.of(arguments), answers));
+    exitAfter(answers ->
+        StoreWorker.serve(RheaStore::new, RheaStore::startServer, List.of(arguments), answers));
   }
 
   static void exitAfter(Program program) {
@@ -76,6 +93,15 @@ final class RheaStore implements Store {
     engine.setRocksDBOptions(database);
     engine.setRaftDataPath(directory.resolve("raft").toString());
     engine.setServerAddress(JRaftUtils.getEndPoint(address));
+    List<RegionEngineOptions> all = new ArrayList<>();
+    for (int region = 0, regions = Integer.getInteger(REGIONS); region < regions; region++) {
+      RegionEngineOptions one = new RegionEngineOptions();
+      one.setRegionId(region + 1L);
+      one.setStartKey(region == 0 ? null : startOf(region));
+      one.setEndKey(region + 1 == regions ? null : startOf(region + 1));
+      all.add(one);
+    }
+    engine.setRegionEngineOptionsList(all);
     RheaKVStoreOptions options = options(addresses);
     options.setStoreEngineOptions(engine);
     return start(options)::shutdown;

@@ -108,13 +108,15 @@ public final class StoreWorker implements Target {
   }
 
   /** Starts three JVMs with the options of this one, and returns the addresses of their servers. */
-  public static List<String> startServers(Class<?> main, Path directory, List<Closeable> servers)
+  public static List<String> startServers(
+      Class<?> main, Path directory, List<Closeable> servers, String... javaOptions)
       throws IOException {
     List<String> addresses =
         FreePorts.find(SystemUnderTest.NODES).stream().map(port -> "127.0.0.1:" + port).toList();
     for (int i = 0; i < addresses.size(); i++) {
       List<String> command = new ArrayList<>(JavaProcess.command());
       command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+      command.addAll(List.of(javaOptions));
       // A killed server leaves its copy of the native library of RocksDB behind.
       command.add("-Djava.io.tmpdir=" + directory);
       command.addAll(

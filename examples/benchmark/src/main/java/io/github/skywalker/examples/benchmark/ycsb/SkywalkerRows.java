@@ -15,33 +15,41 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The library in a {@link YcsbWorker}: three nodes, and a client with shards for each layout. */
 public final class SkywalkerRows {
-  /** The layout of {@link UserTable}. */
-  public static final String TABLES = "records and tables";
-
-  /** The layout of {@link ByteTable}. */
+  /** The layout of {@link ByteTable}, with the first number of shards. */
   public static final String BYTES = "hand-written bytes";
 
   private static final int REPLICAS = 3;
 
   private SkywalkerRows() {}
 
-  /** Runs the worker. The arguments are a {@link State}, the number of shards, and its own ones. */
+  /** Returns the name of the layout of {@link UserTable} with a number of shards. */
+  public static String tables(int shards) {
+    return "tables in " + shards + (shards == 1 ? " shard" : " shards");
+  }
+
+  /**
+   * Runs the worker. The arguments are a {@link State}, the numbers of shards with commas, and its
+   * own ones.
+   */
   public static void main(String[] arguments) throws IOException {
     State state = State.valueOf(arguments[0]);
-    int count = Integer.parseInt(arguments[1]);
+    List<Integer> counts = Stream.of(arguments[1].split(",", -1)).map(Integer::valueOf).toList();
     YcsbWorker.serve(
-        (directory, started) -> start(state, count, directory, started),
+        (directory, started) -> start(state, counts, directory, started),
         List.of(arguments).subList(2, arguments.length),
         System.out);
   }
 
   private static Map<String, YcsbWorker.Layout> start(
-      State state, int count, Path directory, List<Closeable> started) throws IOException {
+      State state, List<Integer> counts, Path directory, List<Closeable> started)
+      throws IOException {
     Closer processes = Closer.create();
     started.add(processes);
     List<String> options =
@@ -49,15 +57,19 @@ public final class SkywalkerRows {
     options.add("-Djava.io.tmpdir=" + directory); // A killed node leaves RocksDB's library there.
     Client client = Client.connect(ShardNode.startAll(Node.class, options, directory, processes));
     processes.register(client::close);
-    return Map.of(
-        TABLES,
-        () -> new UserTable.Caller(UserTable.SERVICE.on(create(client, tablesIn(state), count))),
-        BYTES,
-        () -> new ByteTable.Caller(create(client, bytesIn(state), count)));
+    Map<String, YcsbWorker.Layout> layouts = new HashMap<>();
+    for (int count : counts) {
+      layouts.put(
+          tables(count),
+          () -> new UserTable.Caller(UserTable.SERVICE.on(create(client, tablesIn(state), count))));
+    }
+    layouts.put(
+        BYTES, () -> new ByteTable.Caller(create(client, bytesIn(state), counts.getFirst())));
+    return layouts;
   }
 
   private static Shards create(Client client, String type, int count) throws IOException {
-    Shards shards = client.shards(type);
+    Shards shards = client.shards(type + "-" + count);
     Waiting.result("The creation of the shards", shards.create(type, count, REPLICAS));
     return shards;
   }
