@@ -35,8 +35,15 @@ record JsonOutput(JsonWriter out, Numbers numbers) {
 
   /** These characters can command a terminal, or reverse a line. They occur only in strings. */
   private static String escapeInvisible(String json) {
-    StringBuilder safe = new StringBuilder(json.length());
-    for (int i = 0; i < json.length(); ) {
+    int plain = 0;
+    while (plain < json.length() && json.charAt(plain) < 0x7F) {
+      plain++;
+    }
+    if (plain == json.length()) {
+      return json;
+    }
+    StringBuilder safe = new StringBuilder(json.length()).append(json, 0, plain);
+    for (int i = plain; i < json.length(); ) {
       int point = json.codePointAt(i);
       int end = i + Character.charCount(point);
       int kind = point < 0x7F ? Character.UNASSIGNED : Character.getType(point);
@@ -67,7 +74,8 @@ record JsonOutput(JsonWriter out, Numbers numbers) {
       }
       case Boolean truth -> out.value(truth);
       case Number number when !isText(number) -> out.value(number);
-      case byte[] bytes -> out.value(Base64.getEncoder().encodeToString(bytes));
+      // Base64 needs no escapes, and the writer would check each character.
+      case byte[] bytes -> out.jsonValue('"' + Base64.getEncoder().encodeToString(bytes) + '"');
       // Their own texts omit the seconds, which RFC 3339 requires.
       case LocalTime time -> out.value(DateTimeFormatter.ISO_LOCAL_TIME.format(time));
       case LocalDateTime time -> out.value(DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time));

@@ -66,6 +66,9 @@ final class GatewayConnection extends ChannelInboundHandlerAdapter {
 
   private static final String LIVE = "/health/live";
 
+  /** The lenient decoder puts this character in the place of malformed bytes. */
+  private static final char REPLACEMENT = 0xFFFD;
+
   /** The time in which a caller must send its next request, or read an answer. */
   private static final long PATIENCE_SECONDS = 60;
 
@@ -280,7 +283,7 @@ final class GatewayConnection extends ChannelInboundHandlerAdapter {
 
   private void serve(ChannelHandlerContext context, OpenRequest request) {
     if (request.endpoint == null) {
-      FullHttpResponse empty = response(context, HttpResponseStatus.NO_CONTENT, "", "");
+      FullHttpResponse empty = response(HttpResponseStatus.NO_CONTENT, "", "");
       empty
           .headers()
           .set(
@@ -311,6 +314,10 @@ final class GatewayConnection extends ChannelInboundHandlerAdapter {
   }
 
   private static String textOf(ByteArrayOutputStream body) {
+    String text = body.toString(UTF_8);
+    if (text.indexOf(REPLACEMENT) < 0) {
+      return text; // The strict decoder is several times slower.
+    }
     try {
       return UTF_8.newDecoder().decode(ByteBuffer.wrap(body.toByteArray())).toString();
     } catch (CharacterCodingException malformed) {
@@ -335,7 +342,7 @@ final class GatewayConnection extends ChannelInboundHandlerAdapter {
     } else if (answer instanceof JsonAnswer(String json, var position)) {
       HttpResponseStatus status =
           json.isEmpty() ? HttpResponseStatus.NO_CONTENT : HttpResponseStatus.OK;
-      FullHttpResponse response = response(context, status, APPLICATION_JSON, json);
+      FullHttpResponse response = response(status, APPLICATION_JSON, json);
       position.ifPresent(text -> response.headers().set(FEED_POSITION, text));
       write(context, response, true);
     }
@@ -343,7 +350,7 @@ final class GatewayConnection extends ChannelInboundHandlerAdapter {
 
   private void fail(ChannelHandlerContext context, HttpProblem problem, boolean isRead) {
     FullHttpResponse response =
-        response(context, problem.kind.status, HttpProblem.MEDIA_TYPE, problem.json());
+        response(problem.kind.status, HttpProblem.MEDIA_TYPE, problem.json());
     if (problem.kind == Kind.OVERLOADED || problem.kind == Kind.UNAVAILABLE) {
       response.headers().set(RETRY_AFTER, 1);
     } else if (problem.kind == Kind.UNAUTHORIZED) {
@@ -354,14 +361,12 @@ final class GatewayConnection extends ChannelInboundHandlerAdapter {
     write(context, response, isRead);
   }
 
-  private FullHttpResponse response(
-      ChannelHandlerContext context, HttpResponseStatus status, CharSequence type, String body) {
+  private FullHttpResponse response(HttpResponseStatus status, CharSequence type, String body) {
     if (body.isEmpty()) {
       return withCommonHeaders(
           new DefaultFullHttpResponse(HTTP_1_1, status, Unpooled.EMPTY_BUFFER));
     }
-    ByteBuf bytes = context.alloc().buffer(ByteBufUtil.utf8Bytes(body));
-    ByteBufUtil.reserveAndWriteUtf8(bytes, body, bytes.capacity());
+    ByteBuf bytes = Unpooled.wrappedBuffer(body.getBytes(UTF_8));
     FullHttpResponse response = new DefaultFullHttpResponse(HTTP_1_1, status, bytes);
     response.headers().set(CONTENT_TYPE, type).setInt(CONTENT_LENGTH, bytes.readableBytes());
     return withCommonHeaders(response);

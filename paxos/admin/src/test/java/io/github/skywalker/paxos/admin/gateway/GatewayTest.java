@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.admin.gateway;
 
 import static io.github.skywalker.paxos.admin.gateway.HttpCaller.assertProblem;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -16,6 +17,7 @@ import io.github.skywalker.paxos.admin.gateway.HttpCaller.Event;
 import io.github.skywalker.paxos.admin.gateway.HttpCaller.Events;
 import io.github.skywalker.util.Await;
 import java.net.InetSocketAddress;
+import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -111,6 +113,19 @@ final class GatewayTest {
     assertTrue(second.call("/shards/bank/queries/Accounts?key=x", "{}").matches("\\d+"));
     assertEquals(
         "'1'", second.call("/groups/shop%2Ftill%201/commands/Deposit", "{'owner':'a','amount':1}"));
+  }
+
+  @Test
+  void malformedUtf8IsRefusedButTheReplacementCharacterIsText() throws Exception {
+    byte[] latin1 = "{\"owner\":\"Z\u00fcrich\"}".getBytes(ISO_8859_1);
+    HttpRequest.Builder malformed =
+        first
+            .request(BALANCE)
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofByteArray(latin1));
+
+    assertProblem(400, "invalid", HttpCaller.send(malformed));
+    assertEquals("null", first.call(BALANCE, "{'owner':'Z\ufffdrich'}"));
   }
 
   @Test
