@@ -69,8 +69,9 @@ class OpenDatabasesTest {
     IntStream.range(0, 4).forEach(number -> write(number, 10 + number));
   }
 
+  /** Reads a page, because the cache of rows would answer a {@code get} of a closed database. */
   private String read(int number) {
-    return text(databases.get(number).get(KEY));
+    return text(databases.get(number).page(KEY, Keys.after(KEY), 2).getFirst().value());
   }
 
   private List<Integer> open() {
