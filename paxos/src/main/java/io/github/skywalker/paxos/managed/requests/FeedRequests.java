@@ -28,7 +28,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,8 +129,9 @@ public final class FeedRequests implements WatchedGroups {
   @Override
   public @Nullable Member nextReplica(int group) {
     CatalogState state = view.catalog();
-    return Stream.ofNullable(state.group(group))
-        .flatMap(known -> state.fullMembers(known).stream())
+    return state
+        .rowsOf(List.of(group))
+        .flatMap(row -> state.fullMembers(row).stream())
         .filter(id -> id != view.self() && view.isUp(id))
         .min(Comparator.<Integer, Boolean>comparing(id -> id < view.self()).thenComparing(id -> id))
         .map(state::node)
