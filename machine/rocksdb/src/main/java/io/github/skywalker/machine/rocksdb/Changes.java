@@ -17,6 +17,9 @@ final class Changes {
   private static final int RECORD_OVERHEAD = 128;
   private static final int TOLERATED_DELETIONS = 256;
 
+  /** Each widening of the sorted kinds visits all unsorted changes again. */
+  private static final int MAX_WIDENINGS = 4;
+
   /** A range counts this much, because each read checks all ranges. */
   private static final int RANGE_BYTES = 256 << 10;
 
@@ -66,6 +69,18 @@ final class Changes {
   private final NavigableMap<byte[], Change> sorted = new TreeMap<>(Arrays::compareUnsigned);
 
   private final List<Change> unsorted = new ArrayList<>();
+
+  /** So many of the unsorted changes lie outside of the kinds that were read. */
+  private int passedOver;
+
+  /**
+   * The first two bytes of all keys that reads have asked for, as a range. Tables read the order of
+   * their timers after each instance, and that must not sort their rows.
+   */
+  private int lowestKind = Integer.MAX_VALUE;
+
+  private int highestKind;
+  private int widenings;
   private long bytes;
   private boolean hasDeletions;
   private boolean slowsRanges;
@@ -148,13 +163,37 @@ final class Changes {
 
   /** Returns a view of the changes in a span, in its order. */
   Collection<Change> between(Span span) {
-    unsorted.forEach(change -> sorted.put(change.key, change));
-    unsorted.clear();
+    sortKinds(kindOf(span.from()), kindOf(span.to()));
     if (sorted.isEmpty()) {
       return sorted.values();
     }
     NavigableMap<byte[], Change> part = sorted.subMap(span.from(), true, span.to(), false);
     return (span.isDescending() ? part.descendingMap() : part).values();
+  }
+
+  private void sortKinds(int lowest, int highest) {
+    if (lowest < lowestKind || highest > highestKind) {
+      boolean sortsAll = ++widenings > MAX_WIDENINGS;
+      lowestKind = sortsAll ? 0 : Math.min(lowestKind, lowest);
+      highestKind = sortsAll ? Integer.MAX_VALUE : Math.max(highestKind, highest);
+      passedOver = 0;
+    }
+    for (int i = passedOver; i < unsorted.size(); i++) {
+      Change change = unsorted.get(i);
+      int kind = kindOf(change.key);
+      if (kind >= lowestKind && kind <= highestKind) {
+        sorted.put(change.key, change);
+      } else {
+        unsorted.set(passedOver++, change);
+      }
+    }
+    unsorted.subList(passedOver, unsorted.size()).clear();
+  }
+
+  /** Returns the first two bytes of a key. A higher key has no lower kind. */
+  private static int kindOf(byte[] key) {
+    return (key.length > 0 ? (key[0] & 0xFF) << Byte.SIZE : 0)
+        | (key.length > 1 ? key[1] & 0xFF : 0);
   }
 
   List<Range> ranges() {

@@ -72,10 +72,8 @@ public final class RocksDatabase implements AutoCloseable {
   /** Completes after that, when the steps of {@link #afterCommit} have run too. */
   private CompletableFuture<?> writing = lastWrite;
 
-  private final RowCache cache;
-
-  /** The owner of the records in the cache. They include the changes that are not committed. */
-  private long cacheOwner;
+  /** Includes the changes that are not committed. */
+  private RowCache.Owner cache;
 
   private long committedInstance;
   private boolean isIncomplete;
@@ -92,8 +90,7 @@ public final class RocksDatabase implements AutoCloseable {
     this.files = files;
     this.handle = handle;
     this.writers = files.budget.writers;
-    this.cache = files.budget.rows;
-    this.cacheOwner = cache.newOwner();
+    this.cache = files.budget.rows.newOwner();
     this.committedInstance = handle.storedInstance();
     try {
       this.volume = files.volume();
@@ -145,10 +142,10 @@ public final class RocksDatabase implements AutoCloseable {
   /** Returns the value of a key; null if it has none. */
   @SuppressWarnings("ReferenceEquality") // The identity is meant.
   public byte @Nullable [] get(byte[] key) {
-    byte[] value = isUsable() ? cache.get(cacheOwner, key) : RowCache.UNKNOWN;
+    byte[] value = isUsable() ? cache.get(key) : RowCache.UNKNOWN;
     if (value == RowCache.UNKNOWN) {
       value = read(key);
-      cache.put(cacheOwner, key, value);
+      cache.put(key, value);
     }
     return value;
   }
@@ -213,7 +210,7 @@ public final class RocksDatabase implements AutoCloseable {
     } else {
       heads.onPut(key, value);
     }
-    cache.put(cacheOwner, key, value);
+    cache.put(key, value);
   }
 
   /**
@@ -228,7 +225,7 @@ public final class RocksDatabase implements AutoCloseable {
             > SINGLE_DELETION_BYTES) {
       pending.deleteRange(from, to);
       heads.dropRecords();
-      cacheOwner = cache.newOwner();
+      cache = files.budget.rows.newOwner();
       return Optional.empty();
     }
     first.forEach(row -> delete(row.key()));
@@ -266,7 +263,7 @@ public final class RocksDatabase implements AutoCloseable {
   void dropPending() {
     pending = new Changes();
     heads = new QueueHeads(true);
-    cacheOwner = cache.newOwner();
+    cache = files.budget.rows.newOwner();
   }
 
   /**

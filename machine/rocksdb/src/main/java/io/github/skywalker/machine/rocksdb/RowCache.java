@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
  * of a command, even from the block cache, and a table reads the former value of each row that it
  * writes.
  *
- * <p>Each record belongs to an <em>owner</em>, which must {@link #put} each of its changes, or
- * continue as a {@link #newOwner}. The oldest records are overwritten first. Thread: any, but one
- * at a time for each owner.
+ * <p>The oldest records are overwritten first. Thread: any.
  */
 final class RowCache {
   /** The result for a key that is not in the cache. */
@@ -59,21 +57,51 @@ final class RowCache {
     Arrays.setAll(shards, _ -> new Shard(bytes / shards.length));
   }
 
+  /**
+   * The records of one database, which must {@link #put} each of its changes, or continue with a
+   * new owner. Thread: one at a time.
+   */
+  final class Owner {
+    private static final int MAX_SHORT_KEY_BYTES = 2;
+    private static final int MAX_SHORT_VALUE_BYTES = 256;
+    private static final int SHORT_PLACES = 16;
+
+    private record ShortRow(byte[] key, byte @Nullable [] value) {}
+
+    private final long id = owners.incrementAndGet();
+
+    /** The shortest keys stay on the heap. Each command reads some, such as that of a digest. */
+    private final @Nullable ShortRow[] shortKeys = new ShortRow[SHORT_PLACES];
+
+    /** Returns the value of a key; null if it has none, or {@link #UNKNOWN}. */
+    byte @Nullable [] get(byte[] key) {
+      if (key.length <= MAX_SHORT_KEY_BYTES) {
+        ShortRow found = shortKeys[placeOf(key)];
+        return found != null && Arrays.equals(found.key, key) ? found.value : UNKNOWN;
+      }
+      long hash = hashOf(id, key);
+      return shardOf(hash).get(hash, id, key);
+    }
+
+    /** Notes the present value of a key, which is null if it has none. */
+    void put(byte[] key, byte @Nullable [] value) {
+      if (key.length <= MAX_SHORT_KEY_BYTES) {
+        boolean fits = value == null || value.length <= MAX_SHORT_VALUE_BYTES;
+        shortKeys[placeOf(key)] = fits ? new ShortRow(key, value) : null;
+      } else {
+        long hash = hashOf(id, key);
+        shardOf(hash).put(hash, id, key, value);
+      }
+    }
+
+    private static int placeOf(byte[] key) {
+      return key.length == 0 ? 0 : key[key.length - 1] & (SHORT_PLACES - 1);
+    }
+  }
+
   /** Returns an owner without records. */
-  long newOwner() {
-    return owners.incrementAndGet();
-  }
-
-  /** Returns a copy of the value of a key; null if it has none, or {@link #UNKNOWN}. */
-  byte @Nullable [] get(long owner, byte[] key) {
-    long hash = hashOf(owner, key);
-    return shardOf(hash).get(hash, owner, key);
-  }
-
-  /** Notes the present value of a key, which is null if it has none. */
-  void put(long owner, byte[] key, byte @Nullable [] value) {
-    long hash = hashOf(owner, key);
-    shardOf(hash).put(hash, owner, key, value);
+  Owner newOwner() {
+    return new Owner();
   }
 
   private static long hashOf(long owner, byte[] key) {

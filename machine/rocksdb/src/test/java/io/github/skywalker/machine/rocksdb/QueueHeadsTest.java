@@ -119,6 +119,19 @@ final class QueueHeadsTest {
     }
   }
 
+  @Test
+  void aReadFindsTheChangesThatReadsOfOtherKeysHavePassedOver() {
+    Changes changes = new Changes();
+    for (int kind = 0; kind < 20; kind++) {
+      for (int other = 0; other < 20; other++) {
+        changes.put(new byte[] {'k', (byte) other, (byte) kind}, VALUE);
+      }
+      byte read = (byte) ((7 * kind + 9) % 20);
+      assertEquals(
+          kind + 1, changes.between(new byte[] {'k', read}, new byte[] {'k', read, 99}).size());
+    }
+  }
+
   /** Each step over a deleted row allocates, so the bytes count the work without a clock. */
   private long bytesToEmpty(RocksEngine engine, int rows, boolean isInOneCall) throws IOException {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

@@ -23,15 +23,15 @@ final class RowCacheTest {
   @Test
   void randomChangesOfTwoOwnersFillTheCacheManyTimes() {
     Random random = new Random(1);
-    long[] owners = {cache.newOwner(), cache.newOwner()};
+    RowCache.Owner[] owners = {cache.newOwner(), cache.newOwner()};
     byte[][][] values = new byte[owners.length][6000][];
     int found = 0;
     int forgotten = 0;
     for (int i = 0; i < 200_000; i++) {
       int owner = random.nextInt(owners.length);
       int number = random.nextInt(values[owner].length);
-      byte[] key = number == 0 ? new byte[0] : Ints.toByteArray(number);
-      byte[] cached = cache.get(owners[owner], key);
+      byte[] key = number < 24 ? new byte[] {(byte) number} : Ints.toByteArray(number);
+      byte[] cached = owners[owner].get(key);
       if (cached == RowCache.UNKNOWN) {
         forgotten++;
       } else {
@@ -41,31 +41,31 @@ final class RowCacheTest {
       byte[] value = new byte[random.nextInt(random.nextInt(20) == 0 ? 5000 : 200)];
       random.nextBytes(value);
       values[owner][number] = random.nextInt(10) == 0 ? null : value;
-      cache.put(owners[owner], key, values[owner][number]);
+      owners[owner].put(key, values[owner][number]);
     }
     assertTrue(found > 50_000 && forgotten > 50_000, found + " found, " + forgotten + " forgotten");
   }
 
   @Test
   void recordsThatFitStayWhileTheyAreOverwritten() {
-    long owner = cache.newOwner();
+    RowCache.Owner owner = cache.newOwner();
     for (int i = 0; i < 100_000; i++) {
-      cache.put(owner, Ints.toByteArray(i % 2000), new byte[100]);
+      owner.put(Ints.toByteArray(i % 2000), new byte[100]);
     }
     for (int i = 0; i < 2000; i++) {
-      assertArrayEquals(new byte[100], cache.get(owner, Ints.toByteArray(i)));
+      assertArrayEquals(new byte[100], owner.get(Ints.toByteArray(i)));
     }
   }
 
   @Test
   void aClosedCacheStaysEmpty() {
-    long owner = cache.newOwner();
-    cache.put(owner, new byte[1], null);
-    assertNull(cache.get(owner, new byte[1]));
+    RowCache.Owner owner = cache.newOwner();
+    owner.put(new byte[3], null);
+    assertNull(owner.get(new byte[3]));
 
     cache.close();
-    cache.put(owner, new byte[1], null);
+    owner.put(new byte[3], null);
 
-    assertSame(RowCache.UNKNOWN, cache.get(owner, new byte[1]));
+    assertSame(RowCache.UNKNOWN, owner.get(new byte[3]));
   }
 }
