@@ -1,10 +1,10 @@
 package io.github.skywalker.machine;
 
-import com.google.common.primitives.Longs;
 import io.github.skywalker.util.HeldBytes;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -89,7 +89,7 @@ final class RequestOutputs {
    */
   synchronized long keep(byte[] output) {
     if (output.length <= MAX_INLINE_BYTES) {
-      long bytes = Longs.fromByteArray(Arrays.copyOf(output, Long.BYTES));
+      long bytes = ByteBuffer.wrap(Arrays.copyOf(output, Long.BYTES)).getLong();
       return INLINE | bytes >>> Byte.SIZE | output.length;
     }
     long ticket = (++issued << LENGTH_BITS) + Math.min(output.length, LARGE);
@@ -100,7 +100,9 @@ final class RequestOutputs {
   /** Returns an output, which must not be changed; null if the ticket has none, or no longer. */
   synchronized byte @Nullable [] find(long ticket) {
     return ticket >= INLINE
-        ? Arrays.copyOf(Longs.toByteArray(ticket << Byte.SIZE), smallBytesOf(ticket))
+        ? Arrays.copyOf(
+            ByteBuffer.allocate(Long.BYTES).putLong(ticket << Byte.SIZE).array(),
+            smallBytesOf(ticket))
         : poolOf(ticket).byTicket.get(ticket);
   }
 
