@@ -53,8 +53,9 @@ class OnlyReplicaTest {
 
     @Override
     protected String answer(String query, KeyValueReader state) {
-      byte[] row = state.get(bytes("row"));
-      return row == null ? "" : text(row);
+      // Unlike a single row, a range is never in the cache, so it needs the files.
+      List<Row> rows = state.range(bytes("row"), null, 1);
+      return rows.isEmpty() ? "" : text(rows.getFirst().value());
     }
   }
 
