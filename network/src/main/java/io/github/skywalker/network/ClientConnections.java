@@ -21,24 +21,19 @@ final class ClientConnections {
    */
   private static final int IDLE_FACTOR = 6;
 
-  private final ConnectionLoops loops;
+  final boolean hasPolicy;
+  final int maxValueBytes;
+  private final Endpoint node;
   private final int maxClients;
-  private final boolean hasPolicy;
-  private final int maxValueBytes;
-  private final long maxOutgoingBytes;
-  private final int stallMillis;
-  private final Reporter reporter;
   private final ArrivingFrames arriving;
   private final Set<Channel> open = new LinkedHashSet<>();
 
-  ClientConnections(Endpoint node, NodeOptions options) {
-    this.loops = node.loops();
+  ClientConnections(Endpoint node) {
+    NodeOptions options = node.options();
+    this.node = node;
     this.maxClients = options.managed().map(ManagedOptions::maxClients).orElse(0);
     this.maxValueBytes = options.managed().map(ManagedOptions::maxClientValueBytes).orElse(0);
     this.hasPolicy = options.managed().flatMap(ManagedOptions::clientPolicy).isPresent();
-    this.maxOutgoingBytes = options.maxOutgoingBytes();
-    this.stallMillis = node.timeouts().stallMillis();
-    this.reporter = node.reporter();
     this.arriving = new ArrivingFrames(options.maxPendingBytes());
   }
 
@@ -59,14 +54,6 @@ final class ClientConnections {
             + ")";
   }
 
-  boolean hasPolicy() {
-    return hasPolicy;
-  }
-
-  int maxValueBytes() {
-    return maxValueBytes;
-  }
-
   /**
    * Takes over a connection whose handshake is complete.
    *
@@ -79,16 +66,18 @@ final class ClientConnections {
       String certifiedName,
       Visitors visitors,
       Runnable answer) {
+    ConnectionLoops loops = node.loops();
+    int stallMillis = node.transport().timeouts.stallMillis();
     ClientConnection client =
         new ClientConnection(
             channel,
             name,
             certifiedName,
             visitors,
-            reporter,
+            node.reporter(),
             Clock.SYSTEM,
             maxValueBytes,
-            maxOutgoingBytes);
+            node.options().maxOutgoingBytes());
     channel.pipeline().replace(greeter, "client", client);
     FrameDecoder frames = channel.pipeline().get(FrameDecoder.class);
     frames.limit(maxValueBytes + 2 * Batches.MAX_BYTES);
@@ -110,8 +99,6 @@ final class ClientConnections {
   }
 
   void close() {
-    for (Channel channel : List.copyOf(open)) {
-      var _ = channel.close();
-    }
+    List.copyOf(open).forEach(Channel::close);
   }
 }

@@ -13,6 +13,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
+import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,7 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
   final Handshake handshake;
   final @Nullable Tls tls;
   final Reporter reporter;
-  final Timeouts timeouts;
+  final Transport transport;
   private volatile Phase phase = Phase.GREETING;
   private @Nullable Channel channel;
   private @Nullable Future<?> timeout;
@@ -57,9 +58,9 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
   Connection(Endpoint node) {
     this.loops = node.loops();
     this.handshake = node.handshake();
-    this.tls = node.tls();
+    this.tls = node.transport().tls;
     this.reporter = node.reporter();
-    this.timeouts = node.timeouts();
+    this.transport = node.transport();
   }
 
   /** The name of the other end, for the log. */
@@ -191,7 +192,7 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
     timeout =
         channel
             .eventLoop()
-            .schedule(this::timedOut, timeouts.handshakeMillis(), TimeUnit.MILLISECONDS);
+            .schedule(this::timedOut, transport.timeouts.handshakeMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override
@@ -256,7 +257,7 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
     }
     if (Tls.reason(cause) != null) {
       encryptionFailed(cause);
-    } else if (!(cause instanceof java.io.IOException)) {
+    } else if (!(cause instanceof IOException)) {
       log.error(
           "An unexpected error closes a connection. Peer: {}.",
           party().describe(reporter.labels),
@@ -266,7 +267,7 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
   }
 
   private void timedOut() {
-    fail("the handshake took longer than " + timeouts.handshakeMillis() + " ms");
+    fail("the handshake took longer than " + transport.timeouts.handshakeMillis() + " ms");
     // fail() has no effect if the last message is still being written.
     close();
   }

@@ -19,7 +19,6 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,10 +44,8 @@ public final class Dialer implements ClientTransport, AutoCloseable {
   private static final int MAX_FAILED_NAMES = 256;
 
   private final Transport transport;
-  private final Resolver resolver;
-  private final @Nullable Tls tls;
   private final String clusterName;
-  private final Timeouts timeouts;
+
   private final Set<SocketLine> lines = new LinkedHashSet<>();
 
   /**
@@ -57,17 +54,9 @@ public final class Dialer implements ClientTransport, AutoCloseable {
    */
   private final Map<Address, Integer> failures = new LinkedHashMap<>();
 
-  Dialer(
-      Transport transport,
-      Resolver resolver,
-      @Nullable Tls tls,
-      String clusterName,
-      Timeouts timeouts) {
+  Dialer(Transport transport, String clusterName) {
     this.transport = transport;
-    this.resolver = resolver;
-    this.tls = tls;
     this.clusterName = clusterName;
-    this.timeouts = timeouts;
   }
 
   /**
@@ -78,15 +67,10 @@ public final class Dialer implements ClientTransport, AutoCloseable {
   public static Dialer ofClient(SocketLoop loop, String clusterName, @Nullable TlsOptions files)
       throws IOException {
     Tls tls = files == null ? null : Tls.ofClient(files, clusterName);
-    if (tls != null) {
-      tls.watch(loop.events(), Timeouts.DEFAULT.tlsRefreshMillis());
-    }
-    return new Dialer(
-        new Transport(loop, Timeouts.DEFAULT, true),
-        new Resolver("skywalker-client-resolver"),
-        tls,
-        clusterName,
-        Timeouts.DEFAULT);
+    Resolver resolver = new Resolver("skywalker-client-resolver");
+    Transport transport = new Transport(loop, Timeouts.DEFAULT, true, resolver, tls);
+    transport.watchTls();
+    return new Dialer(transport, clusterName);
   }
 
   @Override
@@ -121,19 +105,14 @@ public final class Dialer implements ClientTransport, AutoCloseable {
   }
 
   private Hello.Builder hello() {
-    return Hello.newBuilder()
-        .setOldestVersion(Handshake.OLDEST_VERSION)
-        .setNewestVersion(Handshake.NEWEST_VERSION)
-        .setClusterName(clusterName);
+    return Handshake.versions().setClusterName(clusterName);
   }
 
   private SocketLine dial(Address node, Hello hello, Listener listener) {
     SocketLine line = new SocketLine(node, hello, listener);
     int turn = failures.getOrDefault(node, 0);
     lines.add(line);
-    executeUnlessClosed(
-        transport.loop(),
-        () -> resolver.resolve(node.host(), node.port(), turn, transport.loop(), line::connect));
+    executeUnlessClosed(transport.loop, () -> line.connect(turn));
     return line;
   }
 
@@ -157,10 +136,7 @@ public final class Dialer implements ClientTransport, AutoCloseable {
   @Override
   public void close() {
     List.copyOf(lines).forEach(line -> line.close("the connection was closed"));
-    resolver.close();
-    if (tls != null) {
-      tls.close();
-    }
+    transport.close();
   }
 
   /** One connection. */
@@ -176,30 +152,14 @@ public final class Dialer implements ClientTransport, AutoCloseable {
       this.node = node;
       this.hello = hello;
       this.listener = listener;
-      this.timeout =
-          transport
-              .loop()
-              .schedule(
-                  () -> close("it has not answered within " + timeouts.handshakeMillis() + " ms"),
-                  timeouts.handshakeMillis(),
-                  TimeUnit.MILLISECONDS);
+      int millis = transport.timeouts.handshakeMillis();
+      Runnable late = () -> close("it has not answered within " + millis + " ms");
+      this.timeout = transport.loop.schedule(late, millis, TimeUnit.MILLISECONDS);
     }
 
-    private void connect(InetSocketAddress address) {
-      if (address.isUnresolved()) {
-        close("the host name cannot be resolved");
-      } else {
-        Tls.prepare(tls, transport.client(), address, encryption -> connect(address, encryption));
-      }
-    }
-
-    private void connect(InetSocketAddress address, Consumer<Channel> encryption) {
-      if (!lines.contains(this)) {
-        return;
-      }
-      channel =
-          transport.connect(
-              address, encryption, Handshake.MAX_CARD_BYTES, new Handler(), this::close);
+    private void connect(int turn) {
+      BooleanSupplier isWanted = () -> lines.contains(this);
+      transport.connect(node, turn, Handshake.MAX_CARD_BYTES, new Handler(), isWanted, this::close);
     }
 
     @Override
@@ -250,14 +210,20 @@ public final class Dialer implements ClientTransport, AutoCloseable {
       timeout.cancel(false);
       open.pipeline().get(FrameDecoder.class).limit(MAX_REPLY_BYTES);
       StallDetector.watchSending(
-          open, timeouts.stallMillis(), () -> close("it does not read the requests"));
+          open, transport.timeouts.stallMillis(), () -> close("it does not read the requests"));
       listener.opened(answer);
     }
 
     private final class Handler extends SimpleChannelInboundHandler<Payload> {
+      private final @Nullable Tls tls = transport.tls;
+
+      @Override
+      public void handlerAdded(ChannelHandlerContext context) {
+        channel = context.channel();
+      }
+
       @Override
       public void channelActive(ChannelHandlerContext context) {
-        channel = context.channel();
         if (tls == null || tls.isPlain(context.channel())) {
           write(hello);
         }
@@ -301,7 +267,7 @@ public final class Dialer implements ClientTransport, AutoCloseable {
       }
 
       private String reasonOf(Throwable cause) {
-        return Objects.requireNonNullElse(Tls.reason(cause), Connector.reason(cause));
+        return Objects.requireNonNullElse(Tls.reason(cause), Transport.reason(cause));
       }
     }
   }

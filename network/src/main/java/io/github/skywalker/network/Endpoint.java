@@ -1,11 +1,12 @@
 package io.github.skywalker.network;
 
-import org.jspecify.annotations.Nullable;
+import io.github.skywalker.api.NodeOptions;
 
 /** The parts of a node that all its connections share. */
 record Endpoint(
+    NodeOptions options,
+    Transport transport,
     ConnectionLoops loops,
     Handshake handshake,
-    @Nullable Tls tls,
     Reporter reporter,
-    Timeouts timeouts) {}
+    GuardedReceiver receiver) {}

@@ -1,5 +1,7 @@
 package io.github.skywalker.network;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Member;
@@ -15,13 +17,10 @@ import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
@@ -40,12 +39,15 @@ public final class FlowControl implements Network, Flow {
   /** The most echoes that wait for the answers to earlier requests. Further probes get none. */
   private static final int MAX_WAITING_ECHOES = 1024;
 
-  private final RunLoop loop;
-  private final Labels labels;
-  private final Clock clock;
-  private final NodeOptions options;
-  private final int boot;
-  private final Network network;
+  final RunLoop loop;
+  final Labels labels;
+  final Clock clock;
+  final NodeOptions options;
+  final int boot;
+
+  /** Null while the address is being opened. The network may call its receiver before that ends. */
+  private volatile @Nullable Network below;
+
   private final Map<Integer, PeerFlow> peers = new ConcurrentSkipListMap<>();
   private final AtomicInteger waitingEchoes = new AtomicInteger();
 
@@ -68,10 +70,9 @@ public final class FlowControl implements Network, Flow {
       @Override
       public Network open(byte[] dataId, int boot, Admission admission, Receiver receiver)
           throws IOException {
-        Arrivals arrivals = new Arrivals(receiver);
-        Network below = address.open(dataId, boot, admission, arrivals);
-        return arrivals.attach(
-            new FlowControl(below, loop, clock, options, boot, admission.labels()));
+        FlowControl control = new FlowControl(loop, clock, options, boot, admission.labels());
+        control.below = address.open(dataId, boot, admission, control.new Arrivals(receiver));
+        return control;
       }
 
       @Override
@@ -91,9 +92,7 @@ public final class FlowControl implements Network, Flow {
     };
   }
 
-  private FlowControl(
-      Network network, RunLoop loop, Clock clock, NodeOptions options, int boot, Labels labels) {
-    this.network = network;
+  private FlowControl(RunLoop loop, Clock clock, NodeOptions options, int boot, Labels labels) {
     this.labels = labels;
     this.loop = loop;
     this.clock = clock;
@@ -101,16 +100,21 @@ public final class FlowControl implements Network, Flow {
     this.boot = boot;
   }
 
+  boolean isOpen() {
+    return below != null;
+  }
+
+  Network below() {
+    return requireNonNull(below);
+  }
+
   private PeerFlow peer(int node) {
     PeerFlow known = peers.get(node);
-    return known != null
-        ? known
-        : peers.computeIfAbsent(node, id -> new PeerFlow(id, boot, network, loop, clock, options));
+    return known != null ? known : peers.computeIfAbsent(node, id -> new PeerFlow(id, this));
   }
 
   private SilenceWatch watch(int node) {
-    return watches.computeIfAbsent(
-        node, id -> new SilenceWatch(id, network, peer(id), loop, clock, labels));
+    return watches.computeIfAbsent(node, id -> new SilenceWatch(id, peer(id), this));
   }
 
   /* Network. */
@@ -122,74 +126,74 @@ public final class FlowControl implements Network, Flow {
     } else if (message.hasClusterWanted() || message.hasUpgrade()) {
       peer(node).ask(message);
     } else {
-      network.send(node, lane, message);
+      below().send(node, lane, message);
     }
   }
 
   @Override
   public void sendFirst(int node, Envelope message) {
-    network.sendFirst(node, message);
+    below().sendFirst(node, message);
   }
 
   @Override
   public void sendEncoded(int node, EncodedEnvelope message, boolean isFirst) {
-    network.sendEncoded(node, message, isFirst);
+    below().sendEncoded(node, message, isFirst);
   }
 
   @Override
   public void know(Member peer) {
-    network.know(peer);
+    below().know(peer);
   }
 
   @Override
   public void know(Member peer, AddressSource source) {
-    network.know(peer, source);
+    below().know(peer, source);
   }
 
   @Override
   public void setMembers(Collection<Member> members) {
-    network.setMembers(members);
+    below().setMembers(members);
   }
 
   @Override
   public Optional<Member> presentAddress(int node) {
-    return network.presentAddress(node);
+    return below().presentAddress(node);
   }
 
   @Override
   public void forget(int node) {
-    network.forget(node);
+    below().forget(node);
   }
 
   @Override
   public void disconnect(int node) {
-    network.disconnect(node);
+    below().disconnect(node);
   }
 
   @Override
   public Optional<String> failure(int node) {
-    return network.failure(node);
+    return below().failure(node);
   }
 
   @Override
   public CompletableFuture<List<Address>> resolve(Address name) {
-    return network.resolve(name);
+    return below().resolve(name);
   }
 
   @Override
   public CompletableFuture<NodeCard> visit(Address address, NodeCard own) {
-    return network.visit(address, own);
+    return below().visit(address, own);
   }
 
   @Override
   public Traffic traffic() {
-    Traffic below = network.traffic();
-    long longest = below.longestQueueBytes();
+    Traffic all = below().traffic();
+    long longest = all.longestQueueBytes();
     for (PeerFlow peer : peers.values()) {
       Bulk bulk = peer.bulk();
       longest = Math.max(longest, bulk == null ? 0 : bulk.waitingBytes());
     }
-    return new Traffic(below.nodes(), below.incoming(), longest, below.dropped(), below.refused());
+    return new Traffic(all.nodes(), all.incoming(), longest, all.dropped(), all.refused());
   }
 
   @Override
@@ -199,7 +203,7 @@ public final class FlowControl implements Network, Flow {
 
   @Override
   public void close() {
-    network.close();
+    below().close();
     peers.values().forEach(PeerFlow::disconnected);
   }
 
@@ -289,7 +293,7 @@ public final class FlowControl implements Network, Flow {
       waitingEchoes.decrementAndGet();
       return;
     }
-    long wait = Math.max(0, Math.min(probe.getWaitNanos(), options.lease().toNanos()));
+    long wait = Math.clamp(probe.getWaitNanos(), 0, options.lease().toNanos());
     loop.at(
         clock.nanos() + wait,
         () -> {
@@ -320,56 +324,25 @@ public final class FlowControl implements Network, Flow {
     }
   }
 
-  /**
-   * Receives from the network below, which may call it before the flow control exists. Nothing
-   * tells a peer of the flow control until then, so only the connections have to be remembered.
-   */
-  private static final class Arrivals implements Receiver {
+  /** Receives from the network below. */
+  private final class Arrivals implements Receiver {
     private final Receiver receiver;
-
-    /** The boot counts of the peers that were connected before {@link #attach}. Guarded by this. */
-    private final Map<Integer, Integer> early = new HashMap<>();
-
-    /** The peers to which a connection was open before {@link #attach}. Guarded by this. */
-    private final Set<Integer> earlyOutgoing = new TreeSet<>();
-
-    private volatile @Nullable FlowControl control;
 
     Arrivals(Receiver receiver) {
       this.receiver = receiver;
     }
 
-    synchronized FlowControl attach(FlowControl created) {
-      early.forEach((node, boot) -> created.peer(node).connected(boot));
-      control = created;
-      if (!earlyOutgoing.isEmpty()) {
-        created.loop.execute(() -> watchEarlyOutgoing(created));
-      }
-      return created;
-    }
-
-    private synchronized void watchEarlyOutgoing(FlowControl created) {
-      earlyOutgoing.forEach(node -> created.watch(node).outgoingChanged(true));
-    }
-
     @Override
-    public synchronized void outgoingChanged(int node, boolean isOpen) {
-      FlowControl present = control;
-      earlyOutgoing.remove(node);
-      if (present != null) {
-        present.watch(node).outgoingChanged(isOpen);
-      } else if (isOpen) {
-        earlyOutgoing.add(node);
-      }
+    public void outgoingChanged(int node, boolean isOpen) {
+      watch(node).outgoingChanged(isOpen);
     }
 
     @Override
     public void received(int node, int boot, Envelope message) {
-      FlowControl present = control;
-      if (present == null) {
-        receiver.received(node, boot, message);
+      if (isOpen()) {
+        FlowControl.this.received(node, boot, message, receiver);
       } else {
-        present.received(node, boot, message, receiver);
+        receiver.received(node, boot, message);
       }
     }
 
@@ -380,27 +353,13 @@ public final class FlowControl implements Network, Flow {
 
     @Override
     public void connected(Member peer, int boot) {
-      synchronized (this) {
-        FlowControl present = control;
-        if (present == null) {
-          early.put(peer.nodeId(), boot);
-        } else {
-          present.peer(peer.nodeId()).connected(boot);
-        }
-      }
+      peer(peer.nodeId()).connected(boot);
       receiver.connected(peer, boot);
     }
 
     @Override
     public void disconnected(int node) {
-      synchronized (this) {
-        FlowControl present = control;
-        if (present == null) {
-          early.remove(node);
-        } else {
-          present.peer(node).disconnected();
-        }
-      }
+      peer(node).disconnected();
       receiver.disconnected(node);
     }
   }

@@ -1,6 +1,7 @@
 package io.github.skywalker.network;
 
 import static io.github.skywalker.util.PrintableCopy.printable;
+import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Member;
@@ -49,6 +50,11 @@ record Handshake(Identity self, String clusterName, Admission admission) {
     return dataId.length == 0 ? hello.build() : hello.setExpectedData(hash(dataId)).build();
   }
 
+  /** Begins a handshake message with the supported versions. */
+  static Hello.Builder versions() {
+    return Hello.newBuilder().setOldestVersion(OLDEST_VERSION).setNewestVersion(NEWEST_VERSION);
+  }
+
   /** Returns the hash of a data id, which must stay secret from other clusters. */
   private static ByteString hash(byte[] dataId) {
     return ByteString.copyFrom(Checksum.sha256().digest(dataId));
@@ -63,20 +69,13 @@ record Handshake(Identity self, String clusterName, Admission admission) {
    * Returns the answer to a refused node. It contains only the supported versions and the reason.
    */
   static Hello refusal(Verdict verdict) {
-    return Hello.newBuilder()
-        .setOldestVersion(OLDEST_VERSION)
-        .setNewestVersion(NEWEST_VERSION)
+    return versions()
         .setRefusal(verdict.reason())
         .setRefusalKind(verdict.kind())
         .setWantedStart(verdict.wantedStart())
         .setReportedBatch(verdict.reportedBatch())
         .setWantedFormat(verdict.wantedFormat())
         .build();
-  }
-
-  /** Called when another node has refused this one. */
-  void refusedBy(int node, Hello refusal) {
-    admission.refusedBy(node, refusal);
   }
 
   /** Returns the reason to refuse a connecting node; null if there is none. */
@@ -131,11 +130,6 @@ record Handshake(Identity self, String clusterName, Admission admission) {
               labels().ofNode(expectedNode), labels().ofNode(hello.getNodeId()));
     }
     return flaw;
-  }
-
-  /** Returns the handler of clients and visits; null if this node has none. */
-  @Nullable Visitors visitors() {
-    return admission.visitors();
   }
 
   Labels labels() {
@@ -199,8 +193,7 @@ record Handshake(Identity self, String clusterName, Admission admission) {
     if (hello.getBoot() < 0) {
       return "its boot count is negative";
     }
-    if (hello.getLaneValue() != io.github.skywalker.proto.Lane.PROMPT_VALUE
-        && hello.getLaneValue() != io.github.skywalker.proto.Lane.BULK_VALUE) {
+    if (Lane.of(hello.getLane()).sent() != hello.getLane()) {
       return "its lane is unknown";
     }
     if (hello.getHost().length() > MAX_HOST_CHARACTERS || member(hello) == null) {
@@ -211,15 +204,8 @@ record Handshake(Identity self, String clusterName, Admission admission) {
 
   /** Returns the identity in a handshake message, which must have been checked. */
   static Identity identity(Hello hello) {
-    Member member = member(hello);
-    if (member == null) {
-      throw new IllegalStateException("The handshake message was not checked");
-    }
+    Member member = requireNonNull(member(hello), "The handshake message was not checked");
     return new Identity(member, hello.getDataId(), hello.getBoot());
-  }
-
-  static Lane lane(Hello hello) {
-    return hello.getLane() == io.github.skywalker.proto.Lane.BULK ? Lane.BULK : Lane.PROMPT;
   }
 
   /**
@@ -252,9 +238,7 @@ record Handshake(Identity self, String clusterName, Admission admission) {
   }
 
   private Hello.Builder hello(Lane lane, int toNode) {
-    return Hello.newBuilder()
-        .setOldestVersion(OLDEST_VERSION)
-        .setNewestVersion(NEWEST_VERSION)
+    return versions()
         .setClusterName(clusterName)
         .setNodeId(self.nodeId())
         .setDataId(self.dataId())
@@ -262,10 +246,7 @@ record Handshake(Identity self, String clusterName, Admission admission) {
         .setHost(self.member().host())
         .setPort(self.member().port())
         .setStart(admission.introduce(toNode))
-        .setLane(
-            lane == Lane.BULK
-                ? io.github.skywalker.proto.Lane.BULK
-                : io.github.skywalker.proto.Lane.PROMPT);
+        .setLane(lane.sent());
   }
 
   private static @Nullable Member member(Hello hello) {

@@ -33,10 +33,10 @@ final class IncomingConnection extends Connection {
   private Lane lane = Lane.PROMPT;
   private @Nullable Identity peer;
 
-  IncomingConnection(Endpoint node, IncomingConnections incomingConnections, Receiver receiver) {
+  IncomingConnection(Endpoint node, IncomingConnections incomingConnections) {
     super(node);
     this.incomingConnections = incomingConnections;
-    this.receiver = receiver;
+    this.receiver = node.receiver();
   }
 
   Lane lane() {
@@ -90,19 +90,19 @@ final class IncomingConnection extends Connection {
       fail(flaw, handshake.refusal(hello, flaw));
       return;
     }
-    lane = Handshake.lane(hello);
+    lane = Lane.of(hello.getLane());
     peer = Handshake.identity(hello);
     admit(hello);
   }
 
   private void greetedByVisitor(Hello hello) {
-    Visitors visitors = handshake.visitors();
-    ClientConnections clients = incomingConnections.clients();
+    Visitors visitors = handshake.admission().visitors();
+    ClientConnections clients = incomingConnections.clients;
     String flaw = handshake.flawOfProgram(hello);
     if (flaw == null && tls != null) {
       flaw =
           hello.getClient()
-              ? tls.flawOfClient(channel(), clients.hasPolicy())
+              ? tls.flawOfClient(channel(), clients.hasPolicy)
               : tls.flawOfAnyNode(channel());
     }
     if (flaw == null && hello.getClient()) {
@@ -128,7 +128,7 @@ final class IncomingConnection extends Connection {
     Hello answer =
         Hello.newBuilder()
             .setCard(visitors.card())
-            .setMaxValueBytes(clients.maxValueBytes())
+            .setMaxValueBytes(clients.maxValueBytes)
             .setTakesQueryRuns(hello.getClient())
             .setRelays(hello.getClient())
             .setKeepsAlive(hello.getClient())

@@ -1,11 +1,10 @@
 package io.github.skywalker.network;
 
-import io.github.skywalker.api.NodeOptions;
-import io.github.skywalker.network.Network.Receiver;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -18,70 +17,52 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
 
   private final Endpoint node;
   private final Peers peers;
-  private final Receiver receiver;
-  private final int maxFrameBytes;
-  private final int maxConnections;
-  private final int maxHelloBytes;
-  private final boolean isManaged;
-  private final ClientConnections clients;
-  private final Set<IncomingConnection> greeting = new LinkedHashSet<>();
+
+  /** The clients, which do not count towards the limit of connections after their handshake. */
+  final ClientConnections clients;
+
+  private final SequencedSet<IncomingConnection> greeting = new LinkedHashSet<>();
   private final Set<IncomingConnection> open = new LinkedHashSet<>();
 
   /** The number of all connections, for other threads. */
   private volatile int count;
 
-  IncomingConnections(Endpoint node, Peers peers, Receiver receiver, NodeOptions options) {
+  IncomingConnections(Endpoint node, Peers peers) {
     this.node = node;
     this.peers = peers;
-    this.receiver = receiver;
-    this.maxFrameBytes = options.maxFrameBytes();
-    this.maxConnections = options.maxConnections();
-    this.isManaged = options.managed().isPresent();
-    this.maxHelloBytes = isManaged ? Handshake.MAX_CARD_BYTES : Handshake.MAX_HELLO_BYTES;
-    this.clients = new ClientConnections(node, options);
+    this.clients = new ClientConnections(node);
   }
 
   boolean isManaged() {
-    return isManaged;
+    return node.options().managed().isPresent();
   }
 
   @Override
   protected void initChannel(Channel channel) {
-    if (greeting.size() + open.size() >= maxConnections) {
+    int limit = node.options().maxConnections();
+    if (greeting.size() + open.size() >= limit) {
+      String reason = "the limit of " + limit + " connections is reached";
       if (greeting.isEmpty()) {
-        node.reporter()
-            .refused(
-                Party.of("a connection"),
-                "the limit of " + maxConnections + " connections is reached");
+        node.reporter().refused(Party.of("a connection"), reason);
         var _ = channel.close();
         return;
       }
-      greeting
-          .iterator()
-          .next()
-          .fail(
-              "the limit of "
-                  + maxConnections
-                  + " connections is reached, and this one has not completed its handshake");
+      greeting.getFirst().fail(reason + ", and this one has not completed its handshake");
     }
-    IncomingConnection incoming = new IncomingConnection(node, this, receiver);
+    IncomingConnection incoming = new IncomingConnection(node, this);
     greeting.add(incoming);
     count = greeting.size() + open.size();
-    Tls tls = node.tls();
+    Tls tls = node.transport().tls;
     if (tls != null) {
       tls.accept(channel);
     }
+    int maxHelloBytes = isManaged() ? Handshake.MAX_CARD_BYTES : Handshake.MAX_HELLO_BYTES;
     channel.pipeline().addLast(new FrameDecoder(maxHelloBytes), incoming);
   }
 
   /** Returns the number of incoming connections. Thread: any. */
   int count() {
     return count;
-  }
-
-  /** The clients, which do not count towards the limit of connections after their handshake. */
-  ClientConnections clients() {
-    return clients;
   }
 
   /** Returns the peer for an admitted node, and adds it if it is unknown. */
@@ -97,7 +78,7 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
    */
   void opened(IncomingConnection incoming, Runnable answer) {
     FrameDecoder frames = incoming.channel().pipeline().get(FrameDecoder.class);
-    frames.limit(maxFrameBytes);
+    frames.limit(node.options().maxFrameBytes());
     greeting.remove(incoming);
     open.add(incoming);
     node.loops()
@@ -108,7 +89,7 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
               StallDetector.watchReceiving(
                   incoming.channel(),
                   frames,
-                  node.timeouts().stallMillis(),
+                  node.transport().timeouts.stallMillis(),
                   () -> incoming.fail("it stopped in the middle of a frame"));
               answer.run();
             });

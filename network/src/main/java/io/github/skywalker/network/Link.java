@@ -44,7 +44,7 @@ final class Link {
   private final Peer peer;
   private final PeerAddresses addresses;
   private final Lane lane;
-  private final Connector connector;
+  private final Endpoint node;
   private final EventLoop loop;
   private final Outbox outbox;
   private final Backoff backoff;
@@ -63,13 +63,13 @@ final class Link {
   private @Nullable Future<?> retry;
   private long openedNanos;
 
-  Link(Peer peer, PeerAddresses addresses, Lane lane, Connector connector) {
-    NodeOptions options = connector.options();
+  Link(Peer peer, PeerAddresses addresses, Lane lane, Endpoint node) {
+    NodeOptions options = node.options();
     this.peer = peer;
     this.addresses = addresses;
     this.lane = lane;
-    this.connector = connector;
-    this.loop = connector.loop();
+    this.node = node;
+    this.loop = node.transport().loop;
     this.backoff = new Backoff(options.reconnectPeriod().toNanos());
     this.outbox = new Outbox(options.maxOutgoingBytes(), options.maxFrameBytes(), this::wake);
     // The bulk lane connects when the first message is offered. The message waits in the outbox.
@@ -123,7 +123,7 @@ final class Link {
       connect();
     }
     if (state == State.CONNECTING && connection != null) {
-      beginSecond(addresses.next(connection.address()));
+      beginSecond(addresses.next(connection.address));
     }
     testAddress();
   }
@@ -159,7 +159,7 @@ final class Link {
   }
 
   /** Called when a handshake has succeeded. */
-  void opened(OutgoingConnection by, Identity node) {
+  void opened(OutgoingConnection by, Identity answering) {
     OutgoingConnection slower = by == second ? connection : second;
     if (state == State.CLOSED || (by != connection && by != second)) {
       by.close();
@@ -173,10 +173,10 @@ final class Link {
     }
     state = State.OPEN;
     sending = by.channel();
-    other = node;
+    other = answering;
     openedNanos = System.nanoTime();
     outbox.accepting(true);
-    peer.linkOpened(this, by.address(), node);
+    peer.linkOpened(this, by.address, answering);
     flush();
     testAddress();
   }
@@ -205,7 +205,7 @@ final class Link {
     }
     drop(Outbox.NOT_CONNECTED);
     long pause = backoff.nextNanos();
-    if (lane == Lane.PROMPT && isAbsent && addresses.isLogged(by.address())) {
+    if (lane == Lane.PROMPT && isAbsent && addresses.isLogged(by.address)) {
       pause = Math.min(pause, backoff.memberPauseNanos());
     }
     if (peer.isDialledOften()) {
@@ -291,27 +291,27 @@ final class Link {
   /** Tries the next address if the main attempt hangs. */
   private void beginSecondIfHanging() {
     OutgoingConnection main = connection;
-    if (state == State.CONNECTING && main != null && addresses.next(main.address()) != null) {
+    if (state == State.CONNECTING && main != null && addresses.next(main.address) != null) {
       cancelRetry();
       retry =
           loop.schedule(
-              () -> beginSecond(addresses.next(main.address())), HANG_NANOS, TimeUnit.NANOSECONDS);
+              () -> beginSecond(addresses.next(main.address)), HANG_NANOS, TimeUnit.NANOSECONDS);
     }
   }
 
   private void begin(Member address) {
-    OutgoingConnection attempt = connector.connection(this, address, lane);
+    OutgoingConnection attempt = new OutgoingConnection(node, this, address, lane);
     connection = attempt;
     addresses.tried(address);
-    connector.connect(attempt);
+    attempt.connect();
   }
 
   private void beginSecond(@Nullable Member address) {
     if (second == null && address != null) {
-      OutgoingConnection attempt = connector.connection(this, address, lane);
+      OutgoingConnection attempt = new OutgoingConnection(node, this, address, lane);
       second = attempt;
       addresses.tried(address);
-      connector.connect(attempt);
+      attempt.connect();
     }
   }
 
@@ -330,7 +330,7 @@ final class Link {
   private void drop(String reason) {
     boolean wasOpen = state == State.OPEN;
     if (wasOpen && second != null) {
-      addresses.testInterrupted(second.address());
+      addresses.testInterrupted(second.address);
     }
     OutgoingConnection was = connection;
     state = State.WAITING;

@@ -28,9 +28,9 @@ public final class NettyAddress implements BoundAddress {
 
   private final NodeOptions options;
   private final Transport transport;
-  private final Timeouts timeouts;
+
   private final Reporter reporter;
-  private final @Nullable Tls tls;
+
   private final ConnectionLoops loops;
   private final Channel socket;
   private final AtomicBoolean taken = new AtomicBoolean();
@@ -38,17 +38,14 @@ public final class NettyAddress implements BoundAddress {
   /** Handles accepted connections; null until {@link #open} is called. */
   private volatile @Nullable ChannelHandler incomingConnections;
 
-  private NettyAddress(
-      SocketLoop loop, NodeOptions options, Reporter reporter, @Nullable Tls tls, Timeouts timeouts)
+  private NettyAddress(NodeOptions options, Transport transport, Reporter reporter)
       throws IOException {
     this.options = options;
-    Transport.warnIfLimited();
-    this.transport = new Transport(loop, timeouts, options.tcpNoDelay());
-    this.timeouts = timeouts;
+    this.transport = transport;
     this.reporter = reporter;
-    this.tls = tls;
+    Transport.warnIfLimited();
     InetSocketAddress address = OwnName.awaitLocal(options.listen(), OwnName.FORMER_ADDRESS_TIME);
-    this.loops = new ConnectionLoops(transport.loop(), options);
+    this.loops = new ConnectionLoops(transport.loop, options);
     try {
       this.socket = bind(address);
     } catch (IOException | RuntimeException failed) {
@@ -73,12 +70,12 @@ public final class NettyAddress implements BoundAddress {
       throws IOException {
     Reporter reporter = new Reporter(options.observer());
     Tls tls = Tls.start(options, reporter);
+    Resolver resolver = new Resolver("skywalker-resolver-" + options.self().nodeId());
+    Transport transport = new Transport(loop, timeouts, options.tcpNoDelay(), resolver, tls);
     try {
-      return new NettyAddress(loop, options, reporter, tls, timeouts);
+      return new NettyAddress(options, transport, reporter);
     } catch (IOException | RuntimeException failed) {
-      if (tls != null) {
-        tls.close();
-      }
+      transport.close();
       throw failed;
     }
   }
@@ -131,20 +128,21 @@ public final class NettyAddress implements BoundAddress {
     Identity self = new Identity(options.self(), ByteString.copyFrom(dataId), boot);
     reporter.labels = admission.labels();
     Handshake handshake = new Handshake(self, options.clusterName(), admission);
-    Endpoint node = new Endpoint(loops, handshake, tls, reporter, timeouts);
-    NettyNetwork network = new NettyNetwork(socket, transport, node, options, receiver);
-    incomingConnections = network.incomingConnections();
+    GuardedReceiver guarded = new GuardedReceiver(receiver, admission.labels());
+    Endpoint node = new Endpoint(options, transport, loops, handshake, reporter, guarded);
+    NettyNetwork network = new NettyNetwork(socket, node);
+    incomingConnections = network.incomingConnections;
     return network;
   }
 
   @Override
   public Optional<TlsFiles> tlsFiles() {
-    return Optional.ofNullable(tls).map(Tls::files);
+    return Optional.ofNullable(transport.tls).map(tls -> tls.files);
   }
 
   @Override
   public Optional<String> plainWarning() {
-    return Optional.ofNullable(tls).flatMap(Tls::plainWarning);
+    return Optional.ofNullable(transport.tls).flatMap(Tls::plainWarning);
   }
 
   @Override
@@ -152,9 +150,7 @@ public final class NettyAddress implements BoundAddress {
     if (!taken.getAndSet(true)) {
       socket.close().awaitUninterruptibly();
       loops.close();
-      if (tls != null) {
-        tls.close();
-      }
+      transport.close();
     }
   }
 }

@@ -2,7 +2,6 @@ package io.github.skywalker.network;
 
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Member;
-import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.NodeCard;
 import io.netty.channel.Channel;
@@ -12,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The network over TCP.
@@ -42,14 +40,11 @@ public final class NettyNetwork implements Network {
   private static final int CLOSE_SECONDS = 2;
 
   private final Channel listening;
+  private final Endpoint self;
   private final Transport transport;
-  private final ConnectionLoops loops;
-  private final Resolver resolver;
-  private final GuardedReceiver receiver;
   private final Reporter reporter;
-  private final @Nullable Tls tls;
   private final Peers peers;
-  private final IncomingConnections incomingConnections;
+  final IncomingConnections incomingConnections;
   private final Dialer dialer;
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -58,31 +53,15 @@ public final class NettyNetwork implements Network {
    *
    * @param listening the listening socket; closed together with the network
    */
-  NettyNetwork(
-      Channel listening,
-      Transport transport,
-      Endpoint node,
-      NodeOptions options,
-      Receiver receiver) {
-    int self = options.self().nodeId();
+  NettyNetwork(Channel listening, Endpoint self) {
     this.listening = listening;
-    this.reporter = node.reporter();
-    this.receiver = new GuardedReceiver(receiver, reporter.labels);
-    this.tls = node.tls();
-    this.transport = transport;
-    this.loops = node.loops();
-    this.resolver = new Resolver("skywalker-resolver-" + self);
-    this.peers = new Peers(self, new Connector(transport, resolver, node, options, this.receiver));
-    this.incomingConnections = new IncomingConnections(node, peers, this.receiver, options);
-    this.dialer = new Dialer(transport, resolver, tls, options.clusterName(), node.timeouts());
-    if (tls != null) {
-      tls.watch(transport.loop(), node.timeouts().tlsRefreshMillis());
-    }
-  }
-
-  /** Handles incoming connections. */
-  IncomingConnections incomingConnections() {
-    return incomingConnections;
+    this.self = self;
+    this.transport = self.transport();
+    this.reporter = self.reporter();
+    this.peers = new Peers(self);
+    this.incomingConnections = new IncomingConnections(self, peers);
+    this.dialer = new Dialer(transport, self.options().clusterName());
+    transport.watchTls();
   }
 
   @Override
@@ -130,30 +109,27 @@ public final class NettyNetwork implements Network {
 
   @Override
   public Optional<String> failure(int node) {
-    Peer peer = peers.find(node);
-    return peer == null ? Optional.empty() : Optional.ofNullable(peer.failure());
+    return peer(node).map(Peer::failure);
   }
 
   @Override
   public long inflow(int node) {
-    Peer peer = peers.find(node);
-    return peer == null ? 0 : peer.inflow();
+    return peer(node).map(Peer::inflow).orElse(0L);
   }
 
   @Override
   public void redial(int node, Lane lane) {
-    execute(
-        () -> Optional.ofNullable(peers.find(node)).ifPresent(peer -> peer.link(lane).redial()));
+    execute(() -> peer(node).ifPresent(peer -> peer.link(lane).redial()));
   }
 
   @Override
   public void closeIncoming(int node) {
-    execute(() -> Optional.ofNullable(peers.find(node)).ifPresent(Peer::closeIncoming));
+    execute(() -> peer(node).ifPresent(Peer::closeIncoming));
   }
 
   @Override
   public CompletableFuture<List<Address>> resolve(Address name) {
-    return resolver.resolveAll(name);
+    return transport.resolver.resolveAll(name);
   }
 
   @Override
@@ -175,8 +151,11 @@ public final class NettyNetwork implements Network {
 
   @Override
   public Optional<Member> presentAddress(int node) {
-    Peer peer = peers.find(node);
-    return peer == null ? Optional.empty() : Optional.ofNullable(peer.presentAddress());
+    return peer(node).map(Peer::presentAddress);
+  }
+
+  private Optional<Peer> peer(int node) {
+    return Optional.ofNullable(peers.find(node));
   }
 
   /**
@@ -186,21 +165,18 @@ public final class NettyNetwork implements Network {
    */
   @Override
   public void close() {
-    receiver.close();
+    self.receiver().close();
     if (!closed.getAndSet(true)) {
-      if (transport.loop().inEventLoop()) {
+      if (transport.loop.inEventLoop()) {
         closeConnections();
       } else {
         transport
-            .loop()
+            .loop
             .submit(this::closeConnections)
             .awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
       }
-      loops.close();
-      resolver.close();
-      if (tls != null) {
-        tls.close();
-      }
+      self.loops().close();
+      transport.close();
     }
   }
 
@@ -214,7 +190,7 @@ public final class NettyNetwork implements Network {
   /** Runs a task on the network loop, unless the network is closed. */
   private void execute(Runnable task) {
     Dialer.executeUnlessClosed(
-        transport.loop(),
+        transport.loop,
         () -> {
           if (!closed.get()) {
             task.run();

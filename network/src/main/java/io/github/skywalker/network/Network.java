@@ -25,7 +25,15 @@ public interface Network extends AutoCloseable {
     /** For votes, heartbeats and forwarded proposals. */
     PROMPT,
     /** For log entries and checkpoints that a lagging node receives. */
-    BULK
+    BULK;
+
+    static Lane of(io.github.skywalker.proto.Lane sent) {
+      return sent == io.github.skywalker.proto.Lane.BULK ? BULK : PROMPT;
+    }
+
+    io.github.skywalker.proto.Lane sent() {
+      return io.github.skywalker.proto.Lane.valueOf(name());
+    }
   }
 
   /** The source of an address of a peer. The addresses are tried in this order at first. */

@@ -1,5 +1,6 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Admission.Verdict;
 import io.github.skywalker.network.FrameDecoder.Payload;
@@ -15,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class OutgoingConnection extends Connection {
 
   private final Link link;
-  private final Member address;
+
+  /** The id of the expected node, and the address that this connection leads to. */
+  final Member address;
+
   private final Lane lane;
 
   /** Whether the TCP connection was established. */
@@ -24,11 +28,6 @@ final class OutgoingConnection extends Connection {
   /** The reason why the connection has failed; null if none is known. */
   private volatile @Nullable String failure;
 
-  /**
-   * Creates a connection that is not established yet.
-   *
-   * @param address the id of the expected node, and the address to connect to
-   */
   OutgoingConnection(Endpoint node, Link link, Member address, Lane lane) {
     super(node);
     this.link = link;
@@ -36,14 +35,15 @@ final class OutgoingConnection extends Connection {
     this.lane = lane;
   }
 
+  /** Starts to connect. The link gets the result. */
+  void connect() {
+    Address to = new Address(address.host(), address.port());
+    transport.connect(to, 0, Handshake.MAX_HELLO_BYTES, this, () -> !isClosed(), this::unreachable);
+  }
+
   /** Whether no node was behind the address. A proxy accepts the connection then, and closes it. */
   boolean foundNobody() {
     return !established || failure == null;
-  }
-
-  /** The id of the expected node, and the address that this connection leads to. */
-  Member address() {
-    return address;
   }
 
   @Override
@@ -79,7 +79,7 @@ final class OutgoingConnection extends Connection {
     if (!answer.getRefusal().isEmpty()) {
       failing("it refuses this node: " + Reporter.printable(answer.getRefusal()));
       reporter.refusedBy(party(), answer.getRefusalKind(), answer.getRefusal());
-      handshake.refusedBy(address.nodeId(), answer);
+      handshake.admission().refusedBy(address.nodeId(), answer);
       close();
       return;
     }
@@ -103,7 +103,7 @@ final class OutgoingConnection extends Connection {
         channel(),
         ConnectionLoops.Use.of(lane),
         () -> {
-          StallDetector.watchSending(channel(), timeouts.stallMillis(), this::close);
+          StallDetector.watchSending(channel(), transport.timeouts.stallMillis(), this::close);
           loops.onNetworkLoop(() -> begin(peer));
         });
   }
@@ -133,7 +133,7 @@ final class OutgoingConnection extends Connection {
   }
 
   /** Called when no connection could be established. */
-  void unreachable(String reason) {
+  private void unreachable(String reason) {
     failing(reason);
     close();
     ended();

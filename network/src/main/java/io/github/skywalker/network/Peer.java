@@ -5,6 +5,7 @@ import io.github.skywalker.network.Network.AddressSource;
 import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.network.Network.Receiver;
 import java.util.Collection;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,13 +36,13 @@ final class Peer {
   /** The address that the log should contain; null if the node is not connected. */
   private volatile @Nullable Member presentAddress;
 
-  Peer(PeerAddresses addresses, int nodeId, Connector connector) {
+  Peer(PeerAddresses addresses, int nodeId, Endpoint node) {
     this.nodeId = nodeId;
     this.addresses = addresses;
-    this.reporter = connector.node().reporter();
-    this.receiver = connector.receiver();
-    this.prompt = new Link(this, addresses, Lane.PROMPT, connector);
-    this.bulk = new Link(this, addresses, Lane.BULK, connector);
+    this.reporter = node.reporter();
+    this.receiver = node.receiver();
+    this.prompt = new Link(this, addresses, Lane.PROMPT, node);
+    this.bulk = new Link(this, addresses, Lane.BULK, node);
   }
 
   /** Whether the connections of the prompt lane are open in both directions. Thread: any. */
@@ -57,11 +58,6 @@ final class Peer {
   /** Returns the link of a lane. Thread: any. */
   Link link(Lane lane) {
     return lane == Lane.BULK ? bulk : prompt;
-  }
-
-  /** Opens the first connection to the node. */
-  void begin() {
-    prompt.connectNow();
   }
 
   /* Addresses. */
@@ -116,11 +112,7 @@ final class Peer {
   void add(IncomingConnection connection) {
     noteBoot(connection.boot());
     addresses.advertise(connection.member());
-    IncomingConnection older = connection.lane() == Lane.BULK ? bulkIn : promptIn;
-    if (older != null) {
-      remove(older);
-      older.close();
-    }
+    closeIncoming(older -> older.lane() == connection.lane());
     if (connection.lane() == Lane.BULK) {
       bulkIn = connection;
     } else {
@@ -147,8 +139,12 @@ final class Peer {
 
   /** Closes the connections that the node has opened. */
   void closeIncoming() {
+    closeIncoming(any -> true);
+  }
+
+  private void closeIncoming(Predicate<IncomingConnection> which) {
     for (IncomingConnection connection : new IncomingConnection[] {promptIn, bulkIn}) {
-      if (connection != null) {
+      if (connection != null && which.test(connection)) {
         remove(connection);
         connection.close();
       }
@@ -159,7 +155,7 @@ final class Peer {
 
   /** Called when an attempt to connect to an address of the node has failed. */
   void attemptFailed(Link link, OutgoingConnection attempt, String reason) {
-    Member address = attempt.address();
+    Member address = attempt.address;
     addresses.failed(address, reason);
     Member at = connectedAt;
     if (link != prompt || !addresses.isNeeded()) {
@@ -232,12 +228,7 @@ final class Peer {
     boot = newBoot;
     prompt.forgetBootsBefore(newBoot);
     bulk.forgetBootsBefore(newBoot);
-    for (IncomingConnection connection : new IncomingConnection[] {promptIn, bulkIn}) {
-      if (connection != null && connection.boot() < newBoot) {
-        remove(connection);
-        connection.close();
-      }
-    }
+    closeIncoming(older -> older.boot() < newBoot);
   }
 
   private void update() {

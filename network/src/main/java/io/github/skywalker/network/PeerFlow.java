@@ -1,7 +1,6 @@
 package io.github.skywalker.network;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.proto.BulkMark;
@@ -10,7 +9,6 @@ import io.github.skywalker.proto.Fragment;
 import io.github.skywalker.proto.LinkEcho;
 import io.github.skywalker.proto.LinkProbe;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.RunLoop;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,10 +25,9 @@ final class PeerFlow {
   private static final int SMALL_BYTES = 1 << 10;
 
   private final int node;
-  private final Network network;
-  private final RunLoop loop;
+  private final FlowControl control;
   private final Clock clock;
-  private final NodeObserver observer;
+
   private final long leaseNanos;
   private final BulkWindow window;
   private final BulkQueue queue;
@@ -61,15 +58,14 @@ final class PeerFlow {
   /** Whether the bulk lane has carried data or returned a receipt since the peer was connected. */
   private boolean usesBulk;
 
-  PeerFlow(int node, int boot, Network network, RunLoop loop, Clock clock, NodeOptions options) {
+  PeerFlow(int node, FlowControl control) {
+    NodeOptions options = control.options;
     this.node = node;
-    this.network = network;
-    this.loop = loop;
-    this.clock = clock;
-    this.observer = options.observer();
+    this.control = control;
+    this.clock = control.clock;
     this.leaseNanos = options.lease().toNanos();
     this.window = new BulkWindow(leaseNanos, options.maxOutgoingBytes() / 2);
-    this.queue = new BulkQueue(boot, window, options, this::transmit);
+    this.queue = new BulkQueue(control.boot, window, options, this::transmit);
     this.reassembly = new Reassembly(options.maxFrameBytes());
   }
 
@@ -106,18 +102,18 @@ final class PeerFlow {
     return connectedBoot == 0 ? 0 : window.shortestNanos();
   }
 
+  private void send(Lane lane, Envelope message) {
+    control.below().send(node, lane, message);
+  }
+
   /* Probes. */
 
   synchronized void probe(long waitNanos) {
     long now = clock.nanos();
     if (isConnected() && now - probedAt >= waitNanos) {
       probedAt = now;
-      network.send(
-          node,
-          Lane.PROMPT,
-          Envelope.newBuilder()
-              .setLinkProbe(LinkProbe.newBuilder().setSentNanos(now).setWaitNanos(waitNanos))
-              .build());
+      LinkProbe.Builder probe = LinkProbe.newBuilder().setSentNanos(now).setWaitNanos(waitNanos);
+      send(Lane.PROMPT, Envelope.newBuilder().setLinkProbe(probe).build());
     }
   }
 
@@ -126,34 +122,34 @@ final class PeerFlow {
    */
   synchronized void ask(Envelope question) {
     if (!isConnected() || questions.putIfAbsent(question, clock.nanos()) == null) {
-      network.send(node, Lane.PROMPT, question);
+      send(Lane.PROMPT, question);
     }
     probe(0);
   }
 
   /** Answers a probe on the prompt lane. */
   void echoPrompt(LinkProbe probe) {
-    network.send(node, Lane.PROMPT, echo(probe, io.github.skywalker.proto.Lane.PROMPT));
+    send(Lane.PROMPT, echo(probe, Lane.PROMPT));
   }
 
   /** Answers a probe for the bulk lane. An idle lane is not used, so it needs no connection. */
   synchronized void echoBulk(LinkProbe probe) {
-    Envelope echo = echo(probe, io.github.skywalker.proto.Lane.BULK);
+    Envelope echo = echo(probe, Lane.BULK);
     if (queue.isIdle()) {
-      network.send(node, Lane.PROMPT, echo);
+      send(Lane.PROMPT, echo);
     } else {
       sendBulk(echo);
     }
   }
 
-  private static Envelope echo(LinkProbe probe, io.github.skywalker.proto.Lane lane) {
+  private static Envelope echo(LinkProbe probe, Lane lane) {
     return Envelope.newBuilder()
-        .setLinkEcho(LinkEcho.newBuilder().setSentNanos(probe.getSentNanos()).setLane(lane))
+        .setLinkEcho(LinkEcho.newBuilder().setSentNanos(probe.getSentNanos()).setLane(lane.sent()))
         .build();
   }
 
   synchronized void echoed(LinkEcho echo) {
-    Lane lane = echo.getLane() == io.github.skywalker.proto.Lane.BULK ? Lane.BULK : Lane.PROMPT;
+    Lane lane = Lane.of(echo.getLane());
     if (isQueued(lane, echo.getSentNanos()) && probedAt - echo.getSentNanos() >= 0) {
       echoed.put(lane, echo.getSentNanos());
       questions.values().removeIf(sentNanos -> !isQueued(Lane.PROMPT, sentNanos));
@@ -175,11 +171,11 @@ final class PeerFlow {
 
   synchronized void sendBulk(Envelope message) {
     if (!isConnected()) {
-      network.send(node, Lane.BULK, message);
+      send(Lane.BULK, message);
     } else if (queue.offer(message, clock.nanos())) {
       setTimer();
     } else {
-      observer.dropped(node, Outbox.FULL);
+      control.options.observer().dropped(node, Outbox.FULL);
     }
   }
 
@@ -190,7 +186,7 @@ final class PeerFlow {
     // The first mark opens the connection. Small first answers need not wait two round trips for
     // it.
     usesBulk |= message.hasFragment() || message.getSerializedSize() > SMALL_BYTES;
-    network.send(node, usesBulk || message.hasBulkMark() ? Lane.BULK : Lane.PROMPT, message);
+    send(usesBulk || message.hasBulkMark() ? Lane.BULK : Lane.PROMPT, message);
   }
 
   /** Whether a message is a large part of the data for a node that lags. */
@@ -215,7 +211,7 @@ final class PeerFlow {
   private void setTimer() {
     if (!hasTimer && !queue.isIdle()) {
       hasTimer = true;
-      loop.at(clock.nanos() + leaseNanos / 10, this::timerFired);
+      control.loop.at(clock.nanos() + leaseNanos / 10, this::timerFired);
     }
   }
 
@@ -227,7 +223,7 @@ final class PeerFlow {
 
   synchronized void marked(BulkMark mark) {
     bulkArrivedAt = clock.nanos();
-    network.sendFirst(node, Envelope.newBuilder().setBulkReceipt(mark).build());
+    control.below().sendFirst(node, Envelope.newBuilder().setBulkReceipt(mark).build());
   }
 
   synchronized void confirmed(BulkMark receipt) {

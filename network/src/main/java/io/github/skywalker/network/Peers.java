@@ -18,16 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class Peers {
 
-  private final int self;
-  private final Connector connector;
+  private final Endpoint self;
   private final Map<Integer, Peer> peers = new ConcurrentHashMap<>();
 
   /** The nodes that were removed, and that old memberships may still name. */
   private final Set<Integer> forgotten = new HashSet<>();
 
-  Peers(int self, Connector connector) {
+  Peers(Endpoint self) {
     this.self = self;
-    this.connector = connector;
   }
 
   /** Returns a peer; null if it is unknown. Thread: any. */
@@ -50,7 +48,7 @@ final class Peers {
     Peer known = peers.get(member.nodeId());
     if (known != null) {
       known.know(member, source);
-    } else if (member.nodeId() != self
+    } else if (member.nodeId() != self.options().self().nodeId()
         && (source == AddressSource.SEEDS || !forgotten.contains(member.nodeId()))) {
       add(member, source);
     }
@@ -97,10 +95,10 @@ final class Peers {
   }
 
   private Peer add(Member member, AddressSource source) {
-    Peer peer = new Peer(new PeerAddresses(member, source), member.nodeId(), connector);
+    Peer peer = new Peer(new PeerAddresses(member, source), member.nodeId(), self);
     forgotten.remove(member.nodeId());
     peers.put(member.nodeId(), peer);
-    peer.begin();
+    peer.link(Network.Lane.PROMPT).connectNow();
     return peer;
   }
 }

@@ -2,13 +2,11 @@ package io.github.skywalker.network;
 
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.util.OptionNames;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
@@ -57,23 +55,12 @@ final class PlainConnections {
    * without an answer. After any other failure, the caller uses TLS, and so reports that failure.
    */
   static void probe(
-      Bootstrap client,
+      Transport transport,
       InetSocketAddress peer,
       Consumer<Channel> encryption,
       Consumer<Boolean> lacksTls) {
     Probe probe = new Probe();
-    ChannelFuture connected =
-        client
-            .clone()
-            .handler(
-                new ChannelInitializer<Channel>() {
-                  @Override
-                  protected void initChannel(Channel channel) {
-                    encryption.accept(channel);
-                    channel.pipeline().addLast(probe);
-                  }
-                })
-            .connect(peer);
+    ChannelFuture connected = transport.open(peer, encryption, probe);
     connected.addListener(done -> {
       if (done.isSuccess()) {
         connected.channel().closeFuture().addListener(closed -> lacksTls.accept(!probe.hasMetTls));

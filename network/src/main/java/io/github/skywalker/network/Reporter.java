@@ -3,8 +3,8 @@ package io.github.skywalker.network;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.proto.RefusalKind;
 import io.github.skywalker.util.Labels;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,16 +34,8 @@ final class Reporter {
   /** Set when the address is opened. It is bound, and reports on TLS, before that. */
   volatile Labels labels = Labels.NONE;
 
-  /** The lines that were logged, as keys. Guarded by itself. */
-  private final Map<String, Boolean> logged =
-      new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Boolean> eldest) {
-          return size() > MAX_REMEMBERED;
-        }
-      };
+  /** The lines that were logged. Guarded by itself. */
+  private final SequencedSet<String> logged = new LinkedHashSet<>();
 
   Reporter(NodeObserver observer) {
     this.observer = observer;
@@ -101,7 +93,10 @@ final class Reporter {
   private void once(Level level, String line) {
     boolean first;
     synchronized (logged) {
-      first = logged.put(line, true) == null;
+      first = logged.add(line);
+      if (logged.size() > MAX_REMEMBERED) {
+        logged.removeFirst();
+      }
     }
     if (first && level == Level.INFO) {
       log.info("{}", line);

@@ -1,5 +1,7 @@
 package io.github.skywalker.network;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import io.github.skywalker.api.Address;
 import io.github.skywalker.util.Clock;
 import io.netty.util.NetUtil;
@@ -15,20 +17,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Resolves host names on separate threads, because that can take many seconds. */
 final class Resolver implements AutoCloseable {
 
-  /** The number of names that can be resolved at the same time. Idle threads end. */
+  /** The number of names that can be resolved at the same time. */
   private static final int MAX_THREADS = 4;
 
   private static final int IDLE_SECONDS = 10;
 
   /** For how long the cached address of a name is used. */
-  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long FRESH_NANOS = SECONDS.toNanos(2);
 
   /** The number of letters whose case varies: 32 spellings, which last for 64 seconds. */
   private static final int VARIED_LETTERS = 5;
@@ -36,15 +38,17 @@ final class Resolver implements AutoCloseable {
   private final ThreadPoolExecutor threads;
 
   Resolver(String threadName) {
-    threads =
+    threads = newThreads(MAX_THREADS, threadName);
+  }
+
+  /** Returns a pool of daemon threads, which end when they are idle. */
+  static ThreadPoolExecutor newThreads(int most, String name) {
+    ThreadFactory daemons = new DefaultThreadFactory(name, true);
+    var pool =
         new ThreadPoolExecutor(
-            MAX_THREADS,
-            MAX_THREADS,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            new DefaultThreadFactory(threadName, true));
-    threads.allowCoreThreadTimeOut(true);
+            most, most, IDLE_SECONDS, SECONDS, new LinkedBlockingQueue<>(), daemons);
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
   }
 
   /**

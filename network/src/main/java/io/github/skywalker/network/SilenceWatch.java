@@ -4,8 +4,6 @@ import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.network.requests.Silence;
 import io.github.skywalker.proto.BulkMark;
 import io.github.skywalker.proto.Envelope;
-import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,11 +27,8 @@ final class SilenceWatch {
   private static final int OPENING_TICKS = 2;
 
   private final int node;
-  private final Labels labels;
-  private final Network network;
   private final PeerFlow flow;
-  private final RunLoop loop;
-  private final Clock clock;
+  private final FlowControl control;
 
   /** Runs while the connection to the peer is open on the prompt lane; otherwise null. */
   private RunLoop.@Nullable Timer timer;
@@ -56,13 +51,10 @@ final class SilenceWatch {
   /** Whether the log has a line about the present silence. */
   private boolean isLogged;
 
-  SilenceWatch(int node, Network network, PeerFlow flow, RunLoop loop, Clock clock, Labels labels) {
+  SilenceWatch(int node, PeerFlow flow, FlowControl control) {
     this.node = node;
-    this.labels = labels;
-    this.network = network;
     this.flow = flow;
-    this.loop = loop;
-    this.clock = clock;
+    this.control = control;
   }
 
   static boolean isPing(BulkMark mark) {
@@ -95,29 +87,32 @@ final class SilenceWatch {
     if (ping.getLacksConnection() && timer != null && unansweredTicks >= OPENING_TICKS) {
       redialAll("it has lost the connection from this node");
     } else {
-      network.sendFirst(node, Envelope.newBuilder().setBulkReceipt(ping).build());
+      control.below().sendFirst(node, Envelope.newBuilder().setBulkReceipt(ping).build());
     }
   }
 
   private void tickLater() {
-    timer = loop.at(clock.nanos() + Silence.TICK_NANOS, this::tick);
+    timer = control.loop.at(control.clock.nanos() + Silence.TICK_NANOS, this::tick);
   }
 
   private void tick() {
     tickLater();
+    if (!control.isOpen()) {
+      return;
+    }
     watchBulkLane();
-    long present = network.inflow(node);
+    long present = control.below().inflow(node);
     silentTicks = present == inflow ? silentTicks + 1 : 0;
     inflow = present;
     unansweredTicks++;
     unconnectedTicks = flow.isConnected() ? 0 : unconnectedTicks + 1;
     if (silentTicks >= Silence.CLOSE_TICKS) {
       redialAll("nothing has arrived from it for " + silentTicks + " s");
-      network.closeIncoming(node);
+      control.below().closeIncoming(node);
     } else if (needsAnswer()) {
       BulkMark.Builder ping =
           BulkMark.newBuilder().setLacksConnection(unconnectedTicks >= OPENING_TICKS);
-      network.sendFirst(node, Envelope.newBuilder().setBulkMark(ping).build());
+      control.below().sendFirst(node, Envelope.newBuilder().setBulkMark(ping).build());
     }
   }
 
@@ -139,21 +134,22 @@ final class SilenceWatch {
     } else if (unansweredTicks == 0 && ++bulkTicks >= Silence.CLOSE_TICKS) {
       log.info(
           "Replacing the bulk connection to node {}, because it has confirmed nothing for {} s.",
-          labels.ofNode(node),
+          control.labels.ofNode(node),
           bulkTicks);
       bulkTicks = 0;
       flow.restartWindow();
-      network.redial(node, Lane.BULK);
+      control.below().redial(node, Lane.BULK);
     }
   }
 
   private void redialAll(String reason) {
     if (!isLogged) {
       isLogged = true;
-      log.info("Replacing the connections to node {}, because {}.", labels.ofNode(node), reason);
+      log.info(
+          "Replacing the connections to node {}, because {}.", control.labels.ofNode(node), reason);
     }
     outgoingChanged(false);
-    network.redial(node, Lane.BULK);
-    network.redial(node, Lane.PROMPT);
+    control.below().redial(node, Lane.BULK);
+    control.below().redial(node, Lane.PROMPT);
   }
 }

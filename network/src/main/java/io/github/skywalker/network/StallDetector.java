@@ -1,5 +1,6 @@
 package io.github.skywalker.network;
 
+import com.google.common.base.Equivalence;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -67,11 +68,7 @@ final class StallDetector extends ChannelDuplexHandler {
         () ->
             new Progress(
                 channel.config().isAutoRead() ? frames : new Object(), frames.receivedBytes());
-    Runnable close =
-        () -> {
-          var _ = channel.close();
-        };
-    new StallDetector(channel, inflow, stallMillis, close).begin();
+    new StallDetector(channel, inflow, stallMillis, channel::close).begin();
   }
 
   private void begin() {
@@ -117,28 +114,15 @@ final class StallDetector extends ChannelDuplexHandler {
   private static @Nullable Progress sending(Channel channel) {
     ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
     Object first = waiting == null ? null : waiting.current();
+    // The method equals of buffers compares their contents.
     return first == null || waiting == null
         ? null
-        : new Progress(new Same(first), waiting.currentProgress());
+        : new Progress(Equivalence.identity().wrap(first), waiting.currentProgress());
   }
 
   private static @Nullable Progress receiving(FrameDecoder frames) {
     int bytes = frames.bytesOfNext();
     return bytes == 0 ? null : new Progress(frames.frames(), bytes);
-  }
-
-  /** Compares objects by identity. The {@code equals} method of buffers compares their contents. */
-  private record Same(Object object) {
-    @Override
-    @SuppressWarnings("ReferenceEquality") // The identity is meant.
-    public boolean equals(@Nullable Object other) {
-      return other instanceof Same that && that.object == object;
-    }
-
-    @Override
-    public int hashCode() {
-      return System.identityHashCode(object);
-    }
   }
 
   private void check() {

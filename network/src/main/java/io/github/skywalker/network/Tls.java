@@ -2,18 +2,17 @@ package io.github.skywalker.network;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Throwables;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.api.TlsProvider;
 import io.github.skywalker.util.ExceptionText;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -30,8 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -59,7 +56,6 @@ final class Tls implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Tls.class);
 
   private static final int MAX_THREADS = 2;
-  private static final int IDLE_SECONDS = 10;
 
   static final String PLAINTEXT = "it does not speak TLS";
   static final String EXPIRED = "its certificate has expired, or is not valid yet";
@@ -76,7 +72,7 @@ final class Tls implements AutoCloseable {
   private static final String ANY_USAGE = "2.5.29.37.0";
 
   /** Null if the application provides the engines. Then each peer that they trust is a node. */
-  private final @Nullable TlsFiles files;
+  final @Nullable TlsFiles files;
 
   private final TlsProvider engines;
   private final @Nullable Path certificate;
@@ -120,15 +116,7 @@ final class Tls implements AutoCloseable {
     this.isManaged = isManaged;
     this.plain = plain;
     this.reporter = reporter;
-    this.threads =
-        new ThreadPoolExecutor(
-            MAX_THREADS,
-            MAX_THREADS,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            new DefaultThreadFactory(threadName, true));
-    threads.allowCoreThreadTimeOut(true);
+    this.threads = Resolver.newThreads(MAX_THREADS, threadName);
     if (!isOwnCertificate()) {
       throw new IOException(wrongCertificate());
     }
@@ -183,10 +171,6 @@ final class Tls implements AutoCloseable {
     return ownUris.contains(TlsOptions.clientUri(clusterName));
   }
 
-  @Nullable TlsFiles files() {
-    return files;
-  }
-
   private boolean isOwnCertificate() {
     return files == null
         || TlsFiles.uris(files.certificate()).stream()
@@ -228,13 +212,7 @@ final class Tls implements AutoCloseable {
   void watch(EventLoop loop, int periodMillis) {
     var _ =
         loop.scheduleWithFixedDelay(
-            () -> {
-              try {
-                threads.execute(this::refresh);
-              } catch (RejectedExecutionException closed) {
-                // The network is closed.
-              }
-            },
+            () -> Dialer.executeUnlessClosed(threads, this::refresh),
             periodMillis,
             periodMillis,
             TimeUnit.MILLISECONDS);
@@ -293,11 +271,11 @@ final class Tls implements AutoCloseable {
    * Finds out how to connect to an address.
    *
    * @param tls null without TLS
-   * @param connect receives the step that prepares the new channel. Thread: the loop of the client.
+   * @param connect receives the step that prepares the new channel. Thread: the loop.
    */
   static void prepare(
       @Nullable Tls tls,
-      Bootstrap client,
+      Transport transport,
       InetSocketAddress peer,
       Consumer<Consumer<Channel>> connect) {
     Consumer<Channel> unencrypted = channel -> {};
@@ -311,7 +289,10 @@ final class Tls implements AutoCloseable {
       connect.accept(encrypted);
     } else {
       PlainConnections.probe(
-          client, peer, encrypted, lacksTls -> connect.accept(lacksTls ? unencrypted : encrypted));
+          transport,
+          peer,
+          encrypted,
+          lacksTls -> connect.accept(lacksTls ? unencrypted : encrypted));
     }
   }
 
@@ -413,12 +394,9 @@ final class Tls implements AutoCloseable {
    * other end.
    */
   static boolean isOwnRefusal(Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof CertificateException || cause instanceof NotSslRecordException) {
-        return true;
-      }
-    }
-    return false;
+    return Throwables.getCausalChain(failure).stream()
+        .anyMatch(cause ->
+            cause instanceof CertificateException || cause instanceof NotSslRecordException);
   }
 
   /** Returns the reason why TLS failed on a connection; null if the failure has another cause. */

@@ -1,5 +1,7 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.api.Address;
+import io.github.skywalker.util.ExceptionText;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -16,8 +18,13 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,15 +49,28 @@ final class Transport {
   /** The number of unanswered tests after which the connection is closed. */
   private static final int KEEPALIVE_PROBES = 3;
 
-  private final boolean epoll = Epoll.isAvailable();
-  private final EventLoop loop;
-  private final Timeouts timeouts;
-  private final boolean tcpNoDelay;
+  /** The part of an error message that names the system call and the number of the error. */
+  private static final Pattern SYSTEM_CALL =
+      Pattern.compile("^\\S+ failed with error\\(-?\\d+\\): ");
 
-  Transport(SocketLoop loop, Timeouts timeouts, boolean tcpNoDelay) {
+  private final boolean epoll = Epoll.isAvailable();
+  private final boolean tcpNoDelay;
+  final EventLoop loop;
+  final Timeouts timeouts;
+  final Resolver resolver;
+  final @Nullable Tls tls;
+
+  Transport(
+      SocketLoop loop,
+      Timeouts timeouts,
+      boolean tcpNoDelay,
+      Resolver resolver,
+      @Nullable Tls tls) {
     this.loop = loop.events();
     this.timeouts = timeouts;
     this.tcpNoDelay = tcpNoDelay;
+    this.resolver = resolver;
+    this.tls = tls;
   }
 
   /** Warns once in a process if a node on Linux has only the sockets of the JDK. */
@@ -70,42 +90,71 @@ final class Transport {
     }
   }
 
-  EventLoop loop() {
-    return loop;
+  /** Begins to follow the changes of the TLS files. */
+  void watchTls() {
+    if (tls != null) {
+      tls.watch(loop, timeouts.tlsRefreshMillis());
+    }
   }
 
   /**
-   * Begins to connect, and returns the channel.
+   * Resolves a host name, and connects to it.
    *
-   * @param encryption comes from {@link Tls#prepare}
+   * @param turn selects one of the addresses of the name
    * @param handler gets the frames, of which the first has at most {@code maxFrameBytes}
+   * @param isWanted is asked before each step
    * @param failed gets the reason if no connection can be established
    */
-  Channel connect(
-      InetSocketAddress address,
-      Consumer<Channel> encryption,
+  void connect(
+      Address to,
+      int turn,
       int maxFrameBytes,
       ChannelHandler handler,
+      BooleanSupplier isWanted,
       Consumer<String> failed) {
+    BiConsumer<InetSocketAddress, Consumer<Channel>> open =
+        (address, encryption) -> {
+          if (isWanted.getAsBoolean()) {
+            ChannelFuture opened =
+                open(address, encryption, new FrameDecoder(maxFrameBytes), handler);
+            opened.addListener(
+                done -> Optional.ofNullable(done.cause()).map(Transport::reason).ifPresent(failed));
+          }
+        };
+    Consumer<InetSocketAddress> resolved =
+        address -> {
+          if (!isWanted.getAsBoolean()) {
+            return;
+          } else if (address.isUnresolved()) {
+            failed.accept("the host name cannot be resolved");
+          } else {
+            Tls.prepare(tls, this, address, encryption -> open.accept(address, encryption));
+          }
+        };
+    resolver.resolve(to.host(), to.port(), turn, loop, resolved);
+  }
+
+  /** Returns for example "Connection refused: db2/10.0.0.2:7001". */
+  static String reason(Throwable failure) {
+    return SYSTEM_CALL.matcher(ExceptionText.rawMessage(failure)).replaceFirst("");
+  }
+
+  /** Begins to connect a channel with these handlers, behind the one for its encryption. */
+  ChannelFuture open(
+      InetSocketAddress address, Consumer<Channel> encryption, ChannelHandler... handlers) {
     ChannelHandler pipeline =
         new ChannelInitializer<Channel>() {
           @Override
           protected void initChannel(Channel channel) {
             encryption.accept(channel);
-            channel.pipeline().addLast(new FrameDecoder(maxFrameBytes), handler);
+            channel.pipeline().addLast(handlers);
           }
         };
-    ChannelFuture connecting = client().handler(pipeline).connect(address);
-    connecting.addListener(done -> {
-      if (done.cause() != null) {
-        failed.accept(Connector.reason(done.cause()));
-      }
-    });
-    return connecting.channel();
+    return client().handler(pipeline).connect(address);
   }
 
   /** Returns the settings for outgoing connections. */
-  Bootstrap client() {
+  private Bootstrap client() {
     Bootstrap client =
         new Bootstrap()
             .group(loop)
@@ -140,5 +189,13 @@ final class Transport {
           .childOption(EpollChannelOption.TCP_KEEPCNT, KEEPALIVE_PROBES);
     }
     return server;
+  }
+
+  /** Ends the threads for host names and TLS. */
+  void close() {
+    resolver.close();
+    if (tls != null) {
+      tls.close();
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.github.skywalker.network.feed;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 
 /** Bounds the pages that the groups of one mirror hold in memory. Thread: the loop. */
@@ -11,7 +12,7 @@ final class PageTurns {
   private static final int MAX_PAGES = 8;
 
   private final Set<PageLoader> holding = new HashSet<>();
-  private final Map<PageLoader, Runnable> waiting = new LinkedHashMap<>();
+  private final SequencedMap<PageLoader, Runnable> waiting = new LinkedHashMap<>();
 
   /** Runs a task as soon as a loader may hold a page. */
   void take(PageLoader loader, Runnable task) {
@@ -28,11 +29,9 @@ final class PageTurns {
 
   private void next() {
     while (holding.size() < MAX_PAGES && !waiting.isEmpty()) {
-      Map.Entry<PageLoader, Runnable> first = waiting.entrySet().iterator().next();
-      Runnable task = first.getValue();
+      Map.Entry<PageLoader, Runnable> first = waiting.pollFirstEntry();
       holding.add(first.getKey());
-      waiting.remove(first.getKey());
-      task.run();
+      first.getValue().run();
     }
   }
 }

@@ -29,11 +29,7 @@ public final class SubscriberThreads implements Executor {
           2,
           TimeUnit.SECONDS,
           new SynchronousQueue<>(),
-          work -> {
-            Thread thread = new Thread(work, "skywalker-subscribers");
-            thread.setDaemon(true);
-            return thread;
-          });
+          Thread.ofPlatform().name("skywalker-subscribers").daemon().factory());
 
   private final Executor later =
       CompletableFuture.delayedExecutor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);

@@ -46,9 +46,6 @@ public final class ClientBacklog {
   private int all;
   private long allBytes;
 
-  /** Creates an empty backlog. */
-  public ClientBacklog() {}
-
   /** Counts a frame with at least one request. */
   public Frame add(int requests, int bytes, long now) {
     Frame frame = new Frame(requests, bytes, now);

@@ -147,7 +147,7 @@ public final class ClientDestinations implements Destinations<Address> {
           new IOException("No node has accepted the client: " + reasons()));
     }
     if (!accepted.isDone()) {
-      nodes.configured().forEach(this::connectionTo);
+      nodes.configured.forEach(this::connectionTo);
       loop.at(now + Math.min(KnownNodes.PAUSE_NANOS, deadline - now), () -> connectUntil(deadline));
     }
   }
@@ -203,7 +203,7 @@ public final class ClientDestinations implements Destinations<Address> {
   /** Connects to the configured addresses if no connection is open. They may be the only way. */
   private void redial() {
     if (!isClosed && connections.values().stream().noneMatch(Connection::isOpen)) {
-      nodes.configured().stream().filter(nodes::mayTry).forEach(this::connectionTo);
+      nodes.configured.stream().filter(nodes::mayTry).forEach(this::connectionTo);
     }
   }
 

@@ -153,7 +153,7 @@ final class ClientRoutes implements ClientTransport {
         relayed = new RelayAttempt(through, node).line;
         return;
       }
-      if (node != 0 && !nodes.configured().contains(address)) {
+      if (node != 0 && !nodes.configured.contains(address)) {
         lacksRelay.run();
       }
       if (dialled == null) {

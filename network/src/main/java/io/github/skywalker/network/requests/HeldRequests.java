@@ -15,6 +15,7 @@ import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -215,7 +216,7 @@ final class HeldRequests {
       var _ =
           routers
               .apply(Catalog.GROUP)
-              .countShards(name, nanos)
+              .countShards(name, Duration.ofNanos(nanos))
               .whenCompleteAsync(
                   (count, failure) -> lookupEnded(name, waiting, deadline, upTo, count, failure),
                   loop);

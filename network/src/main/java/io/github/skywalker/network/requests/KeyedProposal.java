@@ -44,7 +44,7 @@ final class KeyedProposal implements ProposeCallback {
     Duration rest =
         Duration.ofNanos(refused.timeoutNanos - Math.min(waited, refused.timeoutNanos / 2));
     ProposeOptions how = refused.how.withTimeout(rest);
-    sender.passOn(route.group, Objects.requireNonNull(refused.value), how, rest, this);
+    sender.propose(route.group, Objects.requireNonNull(refused.value), how, rest, this, true);
     former.leave(); // Only now may later proposals go directly to the child.
   }
 

@@ -27,7 +27,7 @@ final class KnownNodes {
   private record Failure(String reason, long atNanos) {}
 
   private final Clock clock;
-  private final List<Address> configured;
+  final List<Address> configured;
   private final Map<Address, Failure> failures = new HashMap<>();
 
   /** The nodes that were named last, the newest at the end. */
@@ -48,10 +48,6 @@ final class KnownNodes {
   private static @Nullable Address addressOf(Member node) {
     boolean isValid = !node.getHost().isBlank() && node.getPort() >= 1 && node.getPort() <= 65_535;
     return isValid ? new Address(node.getHost(), node.getPort()) : null;
-  }
-
-  List<Address> configured() {
-    return configured;
   }
 
   Stream<Address> all() {

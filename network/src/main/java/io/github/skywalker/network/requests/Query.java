@@ -3,7 +3,6 @@ package io.github.skywalker.network.requests;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.HeldBytes;
 import java.util.Objects;
@@ -24,7 +23,6 @@ final class Query implements Runnable {
   final long deadline;
 
   private final CompletableFuture<byte[]> future;
-  private final Runnable ifNoGroup;
 
   /** Whether the query has a place in the bounds of its sender. */
   boolean isAdmitted;
@@ -40,8 +38,7 @@ final class Query implements Runnable {
       ReadConsistency consistency,
       long now,
       long timeoutNanos,
-      CompletableFuture<byte[]> future,
-      Runnable ifNoGroup) {
+      CompletableFuture<byte[]> future) {
     this.group = group;
     this.kind = kind;
     this.machine = machine;
@@ -50,7 +47,6 @@ final class Query implements Runnable {
     this.timeoutNanos = timeoutNanos;
     this.deadline = now + timeoutNanos;
     this.future = future;
-    this.ifNoGroup = ifNoGroup;
   }
 
   /** Returns the future of the answer, or else one that has failed with a refusal. */
@@ -79,11 +75,7 @@ final class Query implements Runnable {
     } else if (found instanceof HeldBytes held) {
       HeldOutputs.complete(future, held);
     } else {
-      NodeException failure = (NodeException) found;
-      if (failure.status() == Status.INVALID_NODE && !(failure instanceof ShardSplitException)) {
-        ifNoGroup.run();
-      }
-      future.completeExceptionally(failure);
+      future.completeExceptionally((NodeException) found);
     }
   }
 }

@@ -169,19 +169,17 @@ public final class RequestRouter<T> {
    * Asks a group a question. Thread: any.
    *
    * @param machine the id of the machine; empty for the first one that answers queries
-   * @param ifNoGroup runs before the future fails because the group does not exist
    */
   public CompletableFuture<byte[]> query(
       GroupKey group,
       OptionalInt machine,
       byte[] question,
       ReadConsistency consistency,
-      Duration timeout,
-      Runnable ifNoGroup) {
+      Duration timeout) {
     GroupRequest.Kind kind =
         machine.isEmpty() ? GroupRequest.Kind.QUERY : GroupRequest.Kind.QUERY_MACHINE;
     byte[] own = question.clone(); // The caller may use its array again.
-    return ask(newQuery(group, kind, machine.orElse(0), own, consistency, timeout, ifNoGroup));
+    return ask(newQuery(group, kind, machine.orElse(0), own, consistency, timeout));
   }
 
   public CompletableFuture<NodeInfo> master(GroupKey group, Duration timeout) {
@@ -218,8 +216,7 @@ public final class RequestRouter<T> {
    */
   public CompletableFuture<byte[]> callFeed(
       GroupKey group, byte[] call, ReadConsistency consistency, Duration timeout) {
-    return ask(
-        newQuery(group, GroupRequest.Kind.FEED_CALL, 0, call, consistency, timeout, () -> {}));
+    return ask(newQuery(group, GroupRequest.Kind.FEED_CALL, 0, call, consistency, timeout));
   }
 
   /**
@@ -227,19 +224,12 @@ public final class RequestRouter<T> {
    * requests that wait for it may have taken all places. The future fails if there are no shards.
    * Thread: any.
    */
-  CompletableFuture<FeedAnswer> countShards(String name, long timeoutNanos) {
+  CompletableFuture<FeedAnswer> countShards(String name, Duration timeout) {
     GroupKey catalog = GroupKey.of(Catalog.GROUP);
-    FeedCall call =
-        FeedCall.newBuilder().setList(FeedCall.Listing.newBuilder().setShards(name)).build();
+    FeedCall.Listing.Builder listing = FeedCall.Listing.newBuilder().setShards(name);
+    byte[] call = FeedCall.newBuilder().setList(listing).build().toByteArray();
     Query lookup =
-        newQuery(
-            catalog,
-            GroupRequest.Kind.FEED_CALL,
-            0,
-            call.toByteArray(),
-            ReadConsistency.LOCAL,
-            Duration.ofNanos(timeoutNanos),
-            () -> {});
+        newQuery(catalog, GroupRequest.Kind.FEED_CALL, 0, call, ReadConsistency.LOCAL, timeout);
     intakeOf(catalog).submit(lookup, beginQueries);
     return lookup.futureUnless(null).thenApply(answer -> countIn(name, answer));
   }
@@ -299,8 +289,7 @@ public final class RequestRouter<T> {
 
   private CompletableFuture<byte[]> ask(
       GroupKey group, GroupRequest.Kind kind, int machine, byte[] question, Duration timeout) {
-    return ask(
-        newQuery(group, kind, machine, question, ReadConsistency.LINEARIZABLE, timeout, () -> {}));
+    return ask(newQuery(group, kind, machine, question, ReadConsistency.LINEARIZABLE, timeout));
   }
 
   private CompletableFuture<byte[]> ask(Query query) {
@@ -314,20 +303,11 @@ public final class RequestRouter<T> {
       int machine,
       byte[] question,
       ReadConsistency consistency,
-      Duration timeout,
-      Runnable ifNoGroup) {
+      Duration timeout) {
     Objects.requireNonNull(consistency, "consistency");
-    CompletableFuture<byte[]> answer = newFuture(group);
+    long nanos = timeout.toNanos();
     return new Query(
-        group,
-        kind,
-        machine,
-        question,
-        consistency,
-        clock.nanos(),
-        timeout.toNanos(),
-        answer,
-        ifNoGroup);
+        group, kind, machine, question, consistency, clock.nanos(), nanos, newFuture(group));
   }
 
   @NotInlined
@@ -338,7 +318,7 @@ public final class RequestRouter<T> {
     Set<Session<T>> changed = new LinkedHashSet<>();
     Session<T> session = null;
     for (Proposal proposal : proposals) {
-      if (session == null || !session.key().equals(proposal.group)) {
+      if (session == null || !session.key.equals(proposal.group)) {
         session =
             sessions.computeIfAbsent(
                 proposal.group, key -> new Session<>(key, shared, sessionsById, this::report, now));
@@ -448,8 +428,8 @@ public final class RequestRouter<T> {
       active.remove(session);
     }
     if (session.isClosed()) {
-      sessions.remove(session.key(), session);
-      shared.preferred.remove(session.key());
+      sessions.remove(session.key, session);
+      shared.preferred.remove(session.key);
     }
   }
 
@@ -541,7 +521,7 @@ public final class RequestRouter<T> {
   /** Lets the group forget a session early. If the request is lost, the session expires. */
   private void endInGroup(Session<T> session) {
     SessionRequest last = session.lastRequest();
-    T node = shared.preferred.get(session.key());
+    T node = shared.preferred.get(session.key);
     if (last != null && node != null) {
       shared.destinations.sendLast(node, last);
     }

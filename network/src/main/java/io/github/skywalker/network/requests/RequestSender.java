@@ -66,17 +66,12 @@ public final class RequestSender {
     propose(group, value, how, timeout, callback, false);
   }
 
-  /** Like {@link #propose}, for a proposal that is older than those which wait for their shards. */
-  void passOn(
-      GroupKey group,
-      byte[] value,
-      ProposeOptions how,
-      Duration timeout,
-      ProposeCallback callback) {
-    propose(group, value, how, timeout, callback, true);
-  }
-
-  private void propose(
+  /**
+   * Like the other {@code propose}.
+   *
+   * @param isPassedOn whether the proposal is older than those which wait for their shards
+   */
+  void propose(
       GroupKey group,
       byte[] value,
       ProposeOptions how,
@@ -146,13 +141,7 @@ public final class RequestSender {
     RequestRouter<?> router = routers.apply(0);
     Query count =
         router.newQuery(
-            key,
-            GroupRequest.Kind.FEED_CALL,
-            0,
-            question,
-            ReadConsistency.LOCAL,
-            timeout,
-            () -> {});
+            key, GroupRequest.Kind.FEED_CALL, 0, question, ReadConsistency.LOCAL, timeout);
     return count
         .futureUnless(held.add(count))
         .thenApply(answer -> ByteBuffer.wrap(answer).getInt());

@@ -38,7 +38,7 @@ final class Session<T> {
       ProposeResult.of(
           Status.CANCELLED, "not executed while its condition was true, and never will be");
 
-  private final GroupKey key;
+  final GroupKey key;
   private final Attempts<T> attempts;
   private final SplittableRandom random;
   private final Map<Long, Session<T>> byId;
@@ -118,10 +118,6 @@ final class Session<T> {
     this.random = shared.random;
     this.byId = byId;
     this.report = report;
-  }
-
-  GroupKey key() {
-    return key;
   }
 
   /** Whether any proposal or cancellation waits for its reply. */

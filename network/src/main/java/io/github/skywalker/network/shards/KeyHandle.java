@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.GroupHandle;
-import io.github.skywalker.api.NodeInfo;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
@@ -16,7 +15,6 @@ import io.github.skywalker.network.requests.ShardCounts;
 import io.github.skywalker.network.requests.ShardSplitException;
 import io.github.skywalker.util.Clock;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -59,12 +57,6 @@ final class KeyHandle extends RoutedHandle {
     return group == null ? GroupKey.of(shards.name()) : group;
   }
 
-  private void noteEnd(Status status) {
-    if (status == Status.INVALID_NODE) {
-      counts.doubt(shards.name());
-    }
-  }
-
   @Override
   public String name() {
     GroupKey last = counts.lastGroupOf(shards.name(), hash);
@@ -88,23 +80,9 @@ final class KeyHandle extends RoutedHandle {
     sender.proposeByKey(shards.name(), hash, value, how, timeout, callback);
   }
 
-  @Override
-  public CompletableFuture<NodeInfo> master() {
-    return inShard(group -> sender.routerOf(group).master(group, timeout));
-  }
-
-  @Override
-  public CompletableFuture<Optional<String>> describe() {
-    return pass(find().thenCompose(group -> sender.routerOf(group).describe(group, timeout)));
-  }
-
-  @Override
-  public CompletableFuture<Integer> version(int machineId) {
-    return inShard(group -> sender.routerOf(group).version(group, machineId, timeout));
-  }
-
   /** Asks for the shard of the key, and makes a call in it. */
-  private <T> CompletableFuture<T> inShard(Function<GroupKey, CompletableFuture<T>> call) {
+  @Override
+  <T> CompletableFuture<T> inGroup(Function<GroupKey, CompletableFuture<T>> call) {
     return pass(find().thenCompose(group -> following(group, call)));
   }
 
@@ -125,16 +103,10 @@ final class KeyHandle extends RoutedHandle {
     Clock clock = sender.clock();
     long deadline = clock.nanos() + timeout.toNanos();
     Function<GroupKey, CompletableFuture<byte[]>> query =
-        group ->
-            sender
-                .routerOf(group)
-                .query(
-                    group,
-                    machine,
-                    own,
-                    consistency,
-                    Duration.ofNanos(deadline - clock.nanos()),
-                    () -> {});
+        group -> {
+          Duration rest = Duration.ofNanos(deadline - clock.nanos());
+          return sender.routerOf(group).query(group, machine, own, consistency, rest);
+        };
     GroupKey known = group();
     return pass(
         known != null
@@ -152,7 +124,9 @@ final class KeyHandle extends RoutedHandle {
           if (failure == null) {
             to.complete(value);
           } else {
-            noteEnd(ControlResult.ofFailure(failure).status());
+            if (ControlResult.ofFailure(failure).status() == Status.INVALID_NODE) {
+              counts.doubt(shards.name());
+            }
             to.completeExceptionally(
                 failure instanceof CompletionException ? failure.getCause() : failure);
           }

@@ -2,15 +2,14 @@ package io.github.skywalker.network.shards;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupFeed;
-import io.github.skywalker.api.NodeInfo;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.network.requests.GroupKey;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The handle of a group in a node or a client. It passes each call to a sender. Thread: any. */
 final class RoutedGroup extends RoutedHandle {
@@ -49,23 +48,13 @@ final class RoutedGroup extends RoutedHandle {
   }
 
   @Override
-  public CompletableFuture<NodeInfo> master() {
-    return sender.routerOf(key).master(key, timeout);
-  }
-
-  @Override
-  public CompletableFuture<Optional<String>> describe() {
-    return sender.routerOf(key).describe(key, timeout);
-  }
-
-  @Override
-  public CompletableFuture<Integer> version(int machineId) {
-    return sender.routerOf(key).version(key, machineId, timeout);
+  <T> CompletableFuture<T> inGroup(Function<GroupKey, CompletableFuture<T>> call) {
+    return call.apply(key);
   }
 
   @Override
   CompletableFuture<byte[]> ask(OptionalInt machine, byte[] question, ReadConsistency consistency) {
-    return sender.routerOf(key).query(key, machine, question, consistency, timeout, () -> {});
+    return sender.routerOf(key).query(key, machine, question, consistency, timeout);
   }
 
   @Override

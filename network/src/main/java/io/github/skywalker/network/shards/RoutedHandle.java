@@ -3,6 +3,7 @@ package io.github.skywalker.network.shards;
 import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.GroupHandle;
+import io.github.skywalker.api.NodeInfo;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
@@ -10,8 +11,10 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestSender;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The calls that the handles of a group and of a key have in common. Thread: any. */
@@ -28,6 +31,9 @@ abstract class RoutedHandle implements GroupHandle {
 
   /** Returns the key under which a proposal would be admitted now. */
   abstract GroupKey target();
+
+  /** Makes a call in the group that the handle stands for now. */
+  abstract <T> CompletableFuture<T> inGroup(Function<GroupKey, CompletableFuture<T>> call);
 
   abstract void send(byte[] value, ProposeOptions how, ProposeCallback callback);
 
@@ -64,6 +70,21 @@ abstract class RoutedHandle implements GroupHandle {
   public CompletableFuture<byte[]> query(
       int machineId, byte[] question, ReadConsistency consistency) {
     return ask(OptionalInt.of(machineId), question, consistency);
+  }
+
+  @Override
+  public CompletableFuture<NodeInfo> master() {
+    return inGroup(group -> sender.routerOf(group).master(group, timeout));
+  }
+
+  @Override
+  public CompletableFuture<Optional<String>> describe() {
+    return inGroup(group -> sender.routerOf(group).describe(group, timeout));
+  }
+
+  @Override
+  public CompletableFuture<Integer> version(int machineId) {
+    return inGroup(group -> sender.routerOf(group).version(group, machineId, timeout));
   }
 
   @Override

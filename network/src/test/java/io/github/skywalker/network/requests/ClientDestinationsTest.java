@@ -71,13 +71,7 @@ final class ClientDestinationsTest {
         ? propose().thenApply(result -> result.status() == Status.OK)
         : client
             .router()
-            .query(
-                GROUP,
-                OptionalInt.empty(),
-                new byte[1],
-                ReadConsistency.LINEARIZABLE,
-                TIMEOUT,
-                () -> {})
+            .query(GROUP, OptionalInt.empty(), new byte[1], ReadConsistency.LINEARIZABLE, TIMEOUT)
             .handle((answer, failure) -> failure == null);
   }
 

@@ -98,12 +98,7 @@ final class RequestRouterTest {
   private List<CompletableFuture<byte[]>> ask(int count, byte[] question) {
     return Stream.generate(() ->
             router.query(
-                GROUP,
-                OptionalInt.empty(),
-                question,
-                ReadConsistency.LINEARIZABLE,
-                TIMEOUT,
-                () -> {}))
+                GROUP, OptionalInt.empty(), question, ReadConsistency.LINEARIZABLE, TIMEOUT))
         .limit(count)
         .toList();
   }
@@ -148,17 +143,14 @@ final class RequestRouterTest {
   void queriesThatWaitForAMajorityDelayNoOthersAndEndInTime() {
     List<CompletableFuture<byte[]>> waiting = ask(1_000, new byte[0]);
     destinations.takeSent();
-    var _ =
-        router.query(
-            GROUP, OptionalInt.empty(), new byte[0], ReadConsistency.LOCAL, TIMEOUT, () -> {});
+    var _ = router.query(GROUP, OptionalInt.empty(), new byte[0], ReadConsistency.LOCAL, TIMEOUT);
     var _ =
         router.query(
             GroupKey.of("b"),
             OptionalInt.empty(),
             new byte[0],
             ReadConsistency.LINEARIZABLE,
-            TIMEOUT,
-            () -> {});
+            TIMEOUT);
     assertEquals(2, answer(new byte[0]));
     loop.advance(TIMEOUT);
     assertTrue(waiting.stream().allMatch(CompletableFuture::isCompletedExceptionally));

@@ -92,7 +92,7 @@ public final class RoutedCalls {
     return routers
         .sender()
         .routerOf(key)
-        .query(key, machine, question, consistency, timeout, () -> {});
+        .query(key, machine, question, consistency, timeout);
   }
 
   /** Ends the requests of this node that wait. */

@@ -141,8 +141,7 @@ public final class ClientProcess implements Sender {
   public CompletableFuture<byte[]> query(String group, ReadConsistency consistency) {
     return destinations
         .router()
-        .query(
-            GroupKey.of(group), OptionalInt.empty(), new byte[0], consistency, TIMEOUT, () -> {});
+        .query(GroupKey.of(group), OptionalInt.empty(), new byte[0], consistency, TIMEOUT);
   }
 
   /** Runs each task as one event. */
