@@ -86,7 +86,7 @@ class MutatedFramesTest {
               Hello hello = Hello.parseFrom(ByteBuffer.wrap(input));
               if (handshake.flawOfIntroduction(hello) == null) {
                 Handshake.identity(hello);
-                Handshake.lane(hello);
+                Network.Lane.of(hello.getLane());
               }
             });
   }

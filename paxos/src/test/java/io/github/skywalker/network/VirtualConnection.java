@@ -81,7 +81,7 @@ final class VirtualConnection {
     if (!answer.getRefusal().isEmpty()) {
       caller.reporter.refusedBy(
           Party.of(address.nodeId()), answer.getRefusalKind(), answer.getRefusal());
-      caller.handshake.refusedBy(address.nodeId(), answer);
+      caller.handshake.admission().refusedBy(address.nodeId(), answer);
       fail("it refuses this node: " + answer.getRefusal());
       return;
     }

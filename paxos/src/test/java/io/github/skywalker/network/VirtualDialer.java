@@ -103,7 +103,7 @@ public final class VirtualDialer implements ClientTransport {
     }
 
     private void greeted() {
-      Visitors visitors = node.handshake.visitors();
+      Visitors visitors = node.handshake.admission().visitors();
       Optional<ManagedOptions> managed = node.options.managed();
       if (visitors == null || managed.isEmpty() || managed.get().maxClients() == 0) {
         end("it serves no clients");
@@ -139,7 +139,7 @@ public final class VirtualDialer implements ClientTransport {
       List<GroupRequest> sent = List.copyOf(requests);
       VirtualDialer.this.requests +=
           (int) sent.stream().filter(each -> CallRequest.of(each).isQuery()).count();
-      forth.carry(() -> node.handshake.visitors().received(this, sent));
+      forth.carry(() -> node.handshake.admission().visitors().received(this, sent));
     }
 
     @Override

@@ -160,7 +160,7 @@ final class VirtualNetwork implements Network {
     CompletableFuture<NodeCard> answer = new CompletableFuture<>();
     Runnable fail = () -> answer.completeExceptionally(new IOException(VirtualPorts.REFUSED));
     VirtualNetwork there = ports.at(address.port());
-    if (there == null || there.handshake.visitors() == null) {
+    if (there == null || there.handshake.admission().visitors() == null) {
       wire().carry(fail);
       return answer;
     }
@@ -168,8 +168,8 @@ final class VirtualNetwork implements Network {
     there
         .wire()
         .carry(() -> {
-          there.handshake.visitors().visited(own);
-          NodeCard theirs = there.handshake.visitors().card();
+          there.handshake.admission().visitors().visited(own);
+          NodeCard theirs = there.handshake.admission().visitors().card();
           wire().carry(() -> answer.complete(theirs));
         });
     return answer;

@@ -3,6 +3,7 @@ package io.github.skywalker.storage;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -39,7 +40,10 @@ final class AffectedGroups {
 
   private final List<SegmentScan> scans;
   private final HighWaterMark.@Nullable SyncedBatch lastBatch;
-  private final Map<Integer, String> damage = new TreeMap<>();
+
+  /** The affected groups so far, with a description of the damage for each. */
+  final Map<Integer, String> damage = new TreeMap<>();
+
   private final long oldest;
 
   /** The last batch of each run, by its first batch. */
@@ -49,7 +53,7 @@ final class AffectedGroups {
   private @Nullable NavigableMap<Long, List<RecentGroups.Range>> earlierGroups;
 
   /** The description of a damage that may affect every group; null if there is none. */
-  private @Nullable String ofEveryGroup;
+  @Nullable String ofEveryGroup;
 
   /**
    * Creates the search.
@@ -69,27 +73,16 @@ final class AffectedGroups {
     this.lastBatch = lastBatch;
   }
 
-  /** Returns the affected groups so far, with a description of the damage for each. */
-  Map<Integer, String> damage() {
-    return damage;
-  }
-
-  /** Returns the description of a damage that may affect every group; null if there is none. */
-  @Nullable String ofEveryGroup() {
-    return ofEveryGroup;
-  }
-
   /**
    * Adds the groups that had records in the batches of a gap.
    *
    * @return these groups; {@link GroupSet#EVERY} if they are unknown
    */
   int[] add(Gap gap) throws IOException {
-    List<long[]> unknown = new ArrayList<>();
-    unknown.add(new long[] {gap.first, gap.last});
+    List<long[]> unknown = new ArrayList<>(List.of(new long[] {gap.first, gap.last}));
     SortedSet<Integer> groups = new TreeSet<>();
     for (SegmentScan scan : scans) {
-      for (SegmentScan.DamagedBatch damaged : scan.damagedBatches()) {
+      for (SegmentScan.DamagedBatch damaged : scan.damagedBatches) {
         long number = damaged.header().number();
         if (number >= gap.first && number <= gap.last) {
           take(unknown, number, number);
@@ -108,9 +101,7 @@ final class AffectedGroups {
     readLaterBatches(gap, unknown, groups);
     HighWaterMark.LastSegment last = lastBatch == null ? null : lastBatch.last();
     if (lastBatch != null && last != null && take(unknown, last.first(), lastBatch.batch())) {
-      for (int group : last.groups()) {
-        groups.add(group);
-      }
+      Arrays.stream(last.groups()).forEach(groups::add);
     }
     if (!unknown.isEmpty()) {
       if (ofEveryGroup == null) {
@@ -130,16 +121,14 @@ final class AffectedGroups {
    */
   private void readLaterBatches(Gap gap, List<long[]> unknown, Set<Integer> groups)
       throws IOException {
-    for (Map.Entry<Long, List<RecentGroups.Range>> batch :
-        earlierGroupsByBatch().tailMap(gap.first, false).entrySet()) {
+    for (List<RecentGroups.Range> batch :
+        earlierGroupsByBatch().tailMap(gap.first, false).values()) {
       if (unknown.isEmpty()) {
         return;
       }
-      for (RecentGroups.Range range : batch.getValue()) {
+      for (RecentGroups.Range range : batch) {
         if (take(unknown, range.first(), range.last())) {
-          for (int group : range.groups()) {
-            groups.add(group);
-          }
+          Arrays.stream(range.groups()).forEach(groups::add);
         }
       }
     }
@@ -156,7 +145,7 @@ final class AffectedGroups {
     NavigableMap<Long, List<RecentGroups.Range>> found = new TreeMap<>();
     CRC32C crc = new CRC32C();
     for (SegmentScan scan : scans) {
-      SegmentContent content = SegmentContent.of(scan.file());
+      SegmentContent content = SegmentContent.of(scan.file);
       BatchFormat.Header batch = SegmentScan.next(content, 0, crc);
       while (batch != null) {
         if (scan.isOfThisLog(content, batch)) {

@@ -64,7 +64,7 @@ public final class Journal implements LogStore {
   private final BatchWriter writer;
   private final Batch batch = new Batch();
   private final Reclaimer reclaimer;
-  private final OutdatedSegments outdated;
+  private final CleaningCandidates candidates;
   private final LogDamage damage = new LogDamage();
 
   /** The files without a needed batch. They are not changed while the log is damaged. */
@@ -137,7 +137,7 @@ public final class Journal implements LogStore {
     this.background = background;
     this.files = new SegmentFiles(disk, directory, options, background);
     this.index = new JournalIndex(new SegmentPositions(segmentIndex, dataIdHash));
-    this.outdated = new OutdatedSegments(index);
+    this.candidates = new CleaningCandidates(index);
     this.writer = new BatchWriter(dataIdHash);
     this.reclaimer = new Reclaimer(index, options.segmentBytes(), this::retire, damage);
   }
@@ -187,19 +187,19 @@ public final class Journal implements LogStore {
     LogRecovery recovery =
         new LogRecovery(directory, found, dataIdHash, opened.reached(), progress, index);
     recovery.run(mustExist);
-    nextBatch = recovery.nextBatch();
+    nextBatch = recovery.nextBatch;
     recoveredBatch = nextBatch - 1;
-    oldest = recovery.oldest();
-    logBytes = recovery.logBytes();
-    recentGroups = recovery.recentGroups();
-    damage.add(recovery.damage(), recovery.damageOfEveryGroup());
+    oldest = recovery.oldest;
+    logBytes = recovery.logBytes;
+    recentGroups = recovery.recentGroups;
+    damage.add(recovery.damage, recovery.damageOfEveryGroup);
     damagedLog = recovery.damagedLog();
-    tail = recovery.tail();
+    tail = recovery.tail;
     if (tail != null) {
-      tail.file().keepOpen();
+      tail.file.keepOpen();
     }
     index.segmentPositions.forgetOthers(index.sealed());
-    BatchFormat.Header newest = recovery.newestBatch();
+    BatchFormat.Header newest = recovery.newestBatch;
     if (newest != null) {
       if (recovery.possiblyUnsyncedFile() != null) {
         writeAgain(recovery.possiblyUnsyncedFile(), newest);
@@ -265,7 +265,8 @@ public final class Journal implements LogStore {
     } catch (NoSpaceException full) {
       throw full; // Nothing was written.
     } catch (IOException e) {
-      throw recordFailure(e);
+      failure = e;
+      throw e;
     } catch (RuntimeException | Error e) {
       failure = new IOException("Writing the log failed: " + e, e);
       throw e;
@@ -278,18 +279,18 @@ public final class Journal implements LogStore {
     int[] groups = batch.groupSet();
     List<RecentGroups.Range> earlierGroups =
         batch.isEmpty() && tail != null
-            ? recentGroups.ranges(tail.base(), index.openGroups())
+            ? recentGroups.ranges(tail.base, index.openGroups())
             : recentGroups.ranges(0, GroupSet.NONE);
     int size = BatchWriter.size(batch, groups, earlierGroups);
     Segment segment = tail;
     if (segment == null
-        || size > segment.file().capacity() - end
+        || size > segment.file.capacity() - end
         || (files.isTakenForCleaning() && !records.isEmpty() && !frees(records))) {
       earlierGroups = groupsOfLastSegment();
       size = BatchWriter.size(batch, groups, earlierGroups);
       segment = roll(size, frees(records));
     }
-    SegmentFile file = segment.file();
+    SegmentFile file = segment.file;
     if (newestBatch > 0) { // The log needs its first batch to open, even on a full disk.
       secureSpace(file, size, records);
     }
@@ -302,14 +303,16 @@ public final class Journal implements LogStore {
             end,
             batch,
             nextBatch,
-            segment.base(),
+            segment.base,
             oldest,
             groups,
             earlierGroups);
     file.fillAhead(end, written);
     index.put(batch, end);
     if (!damage.isEmpty()) {
-      noteDrops(records);
+      records.stream()
+          .filter(record -> record.kind() == LogRecord.Kind.DROP)
+          .forEach(record -> damage.dropped(record.group()));
     }
     recentGroups.add(new RecentGroups.Range(nextBatch, nextBatch, groups, logBytes, size));
     newestBatch = nextBatch;
@@ -318,16 +321,10 @@ public final class Journal implements LogStore {
     logBytes += size;
     endsEmpty = batch.isEmpty();
     markDue |= endsEmpty;
-    if (!prepared && end > segment.file().capacity() / 2) {
+    if (!prepared && end > segment.file.capacity() / 2) {
       prepared = true;
       files.prepare();
     }
-  }
-
-  private void noteDrops(List<LogRecord> records) {
-    records.stream()
-        .filter(record -> record.kind() == LogRecord.Kind.DROP)
-        .forEach(record -> damage.dropped(record.group()));
   }
 
   @NotInlined
@@ -348,14 +345,14 @@ public final class Journal implements LogStore {
 
   private List<RecentGroups.Range> groupsOfLastSegment() {
     if (tail != null) {
-      return recentGroups.ranges(tail.base(), index.openGroups());
+      return recentGroups.ranges(tail.base, index.openGroups());
     }
     Segment[] sealed = index.sealed();
     if (sealed.length == 0) {
       return recentGroups.ranges(0, GroupSet.NONE);
     }
     Segment last = sealed[sealed.length - 1];
-    return recentGroups.ranges(last.base(), last.groups());
+    return recentGroups.ranges(last.base, last.groups());
   }
 
   /**
@@ -376,7 +373,7 @@ public final class Journal implements LogStore {
   private Segment roll(int size, boolean frees) throws IOException {
     if (tail != null) {
       Invariant.check(!unsynced, "The log leaves a segment that is not synced");
-      tail.file().close(); // The new segment may need its file descriptor.
+      tail.file.close(); // The new segment may need its file descriptor.
     }
     SegmentFile file;
     try {
@@ -385,7 +382,7 @@ public final class Journal implements LogStore {
       lacksSpace = true;
       nearLimit = true;
       if (tail != null) {
-        tail.file().keepOpen();
+        tail.file.keepOpen();
       }
       throw full;
     }
@@ -414,7 +411,7 @@ public final class Journal implements LogStore {
     sync();
     Segment last = tail;
     if (last != null) {
-      last.file().close();
+      last.file.close();
       sealTail();
       tail = null;
     }
@@ -436,11 +433,12 @@ public final class Journal implements LogStore {
       return;
     }
     try {
-      segment.file().force();
+      segment.file.force();
       // A process that takes over the log after this check reads everything that was written.
       ownership.check();
     } catch (IOException e) {
-      throw recordFailure(e);
+      failure = e;
+      throw e;
     }
     unsynced = false;
     long synced = nextBatch - 1;
@@ -455,7 +453,7 @@ public final class Journal implements LogStore {
       background.execute(() -> written.write(reached));
     }
     while (!retired.isEmpty() && retired.peekFirst().freedByBatch() <= synced) {
-      files.free(retired.removeFirst().segment().file());
+      files.free(retired.removeFirst().segment().file);
       nearLimit = nearLimit && files.isNearLimit();
     }
   }
@@ -499,7 +497,7 @@ public final class Journal implements LogStore {
         !unsynced, "The log frees a segment before the copies of its records are synced");
     index.retireOldest();
     Segment[] sealed = index.sealed();
-    oldest = sealed.length > 0 ? sealed[0].base() : Objects.requireNonNull(tail).base();
+    oldest = sealed.length > 0 ? sealed[0].base : Objects.requireNonNull(tail).base;
     retired.addLast(new Retired(segment, nextBatch));
     background.execute(() -> index.segmentPositions.forget(segment));
   }
@@ -518,7 +516,7 @@ public final class Journal implements LogStore {
 
   @Override
   public @Nullable LogRecord state(int group) throws IOException {
-    return RecordReader.state(index, group);
+    return RecordReader.newest(index, group, LogRecord.Kind.STATE, 0);
   }
 
   @Override
@@ -533,7 +531,7 @@ public final class Journal implements LogStore {
 
   @Override
   public @Nullable LogRecord read(int group, long instance) throws IOException {
-    return RecordReader.value(index, group, instance);
+    return RecordReader.newest(index, group, LogRecord.Kind.VALUE, instance);
   }
 
   @Override
@@ -564,15 +562,13 @@ public final class Journal implements LogStore {
     if (!nearLimit) {
       return Set.of();
     }
-    return damage.isEmpty()
-        ? CleaningCandidates.of(index)
-        : damage.groupsToClean(index::cleanedUpTo);
+    return damage.isEmpty() ? candidates.ofOldest() : damage.groupsToClean(index::cleanedUpTo);
   }
 
   @Override
   public SortedMap<Integer, OldValues> keepNewest(long bytes) {
     files.keepUpTo(bytes);
-    return damage.isEmpty() ? outdated.groupsBefore(bytes) : Collections.emptySortedMap();
+    return damage.isEmpty() ? candidates.groupsBefore(bytes) : Collections.emptySortedMap();
   }
 
   @Override
@@ -580,7 +576,7 @@ public final class Journal implements LogStore {
     if (!nearLimit) {
       return 0;
     }
-    return damage.isEmpty() ? CleaningCandidates.lastInstance(index, group) : damage.boundOf(group);
+    return damage.isEmpty() ? candidates.lastInstance(group) : damage.boundOf(group);
   }
 
   @Override
@@ -682,7 +678,7 @@ public final class Journal implements LogStore {
   }
 
   private HighWaterMark.@Nullable LastSegment lastSegment() {
-    return tail == null ? null : new HighWaterMark.LastSegment(tail.base(), index.openGroups());
+    return tail == null ? null : new HighWaterMark.LastSegment(tail.base, index.openGroups());
   }
 
   private void markEnd() throws IOException {
@@ -719,10 +715,5 @@ public final class Journal implements LogStore {
               + ExceptionText.rawMessage(before),
           before);
     }
-  }
-
-  private IOException recordFailure(IOException e) {
-    failure = e;
-    return e;
   }
 }

@@ -171,7 +171,7 @@ final class JournalIndex {
         if (instance > groupIndex.cleanedUpTo) {
           groupIndex.cleanedUpTo = instance;
           groupIndex.cleanedIn = segment;
-          groupIndex.cleanBase = segment.base();
+          groupIndex.cleanBase = segment.base;
           groupIndex.open.removeUpTo(instance);
           groupIndex.last = groupIndex.last <= instance ? 0 : groupIndex.last;
         }
@@ -183,7 +183,7 @@ final class JournalIndex {
         }
       }
       case BatchFormat.DROP -> {
-        groupIndex.dropBase = segment.base();
+        groupIndex.dropBase = segment.base;
         groupIndex.open = new PositionList();
         groupIndex.last = 0;
         groupIndex.cleanedUpTo = 0;
@@ -364,11 +364,11 @@ final class JournalIndex {
   synchronized long neededValueBytes(Segment segment, int at) {
     Segment.Holding holding = segment.holding(at);
     GroupIndex groupIndex = Objects.requireNonNull(groups.get(holding.group()));
-    if (holding.last() == 0 || segment.base() < groupIndex.dropBase) {
+    if (holding.last() == 0 || segment.base < groupIndex.dropBase) {
       return 0;
     }
     long first = holding.first();
-    if (segment.base() < groupIndex.cleanBase) {
+    if (segment.base < groupIndex.cleanBase) {
       first = Math.max(first, groupIndex.cleanedUpTo + 1);
     }
     double part = (double) (holding.last() - first + 1) / (holding.last() - holding.first() + 1);
@@ -401,7 +401,7 @@ final class JournalIndex {
       boolean retired = false;
       for (int i = segments.length - 1; i >= 0 && !retired; i--) {
         Segment segment = segments[i];
-        if (segment.base() < dropBase || (segment.base() < cleanBase && instance <= cleanedUpTo)) {
+        if (segment.base < dropBase || (segment.base < cleanBase && instance <= cleanedUpTo)) {
           break;
         }
         int at = segment.find(group);

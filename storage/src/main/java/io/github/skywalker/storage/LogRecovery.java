@@ -1,14 +1,16 @@
 package io.github.skywalker.storage;
 
+import static java.util.Comparator.comparingLong;
+
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.util.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
@@ -45,11 +47,9 @@ final class LogRecovery {
   private final HighWaterMark.@Nullable SyncedBatch reached;
   private final Progress progress;
   private final JournalIndex index;
-  private final RecentGroups recentGroups = new RecentGroups();
   private final CRC32C crc = new CRC32C();
 
   private final List<SegmentScan> scans = new ArrayList<>();
-  private List<SegmentScan.Run> runs = List.of();
   private final Set<SegmentFile> inUse = new HashSet<>();
 
   /** The runs that were added to the index while the files were read, in this order. */
@@ -68,15 +68,36 @@ final class LogRecovery {
   private long newest;
 
   private long seen;
-  private long oldest = 1;
-  private BatchFormat.@Nullable Header newestBatch;
-  private long nextBatch = 1;
-  private long logBytes;
   private long readBytes;
   private long totalBytes;
-  private @Nullable Segment tail;
-  private Map<Integer, String> damage = Map.of();
-  private @Nullable String damageOfEveryGroup;
+
+  /* The results of run(). */
+
+  /** The groups of the last batches, which the next batches must store. */
+  final RecentGroups recentGroups = new RecentGroups();
+
+  /** All runs of batches that are needed, in the order of the log. */
+  List<SegmentScan.Run> runs = List.of();
+
+  /** The number of the oldest batch that is needed. */
+  long oldest = 1;
+
+  /** Null if the log is empty. */
+  BatchFormat.@Nullable Header newestBatch;
+
+  long nextBatch = 1;
+
+  /** The total size of all batches that were read. */
+  long logBytes;
+
+  /** The segment where the next batch is appended; null if a new one is needed. */
+  @Nullable Segment tail;
+
+  /** The groups that are affected by damage, with a description for each. */
+  Map<Integer, String> damage = Map.of();
+
+  /** Null unless damage may affect every group, also those without a record in the log. */
+  @Nullable String damageOfEveryGroup;
 
   LogRecovery(
       Path directory,
@@ -87,56 +108,16 @@ final class LogRecovery {
       JournalIndex index) {
     this.directory = directory;
     this.files = files;
-    for (SegmentFile file : files) {
-      totalBytes += file.capacity();
-    }
+    this.totalBytes = files.stream().mapToLong(SegmentFile::capacity).sum();
     this.dataIdHash = dataIdHash;
     this.reached = reached;
     this.progress = progress;
     this.index = index;
   }
 
-  /** Returns the number of the next batch. */
-  long nextBatch() {
-    return nextBatch;
-  }
-
-  /** Returns the number of the oldest batch that is needed. */
-  long oldest() {
-    return oldest;
-  }
-
-  /** Returns the total size of all batches that were read. */
-  long logBytes() {
-    return logBytes;
-  }
-
-  /** Returns the groups of the last batches, which the next batches must store. */
-  RecentGroups recentGroups() {
-    return recentGroups;
-  }
-
-  /** Returns the groups that are affected by damage, with a description for each. */
-  Map<Integer, String> damage() {
-    return damage;
-  }
-
-  /**
-   * Returns the description of a damage that may affect every group, also those without a record in
-   * the log; null if there is none.
-   */
-  @Nullable String damageOfEveryGroup() {
-    return damageOfEveryGroup;
-  }
-
   /** Returns a reader for the remaining records of these groups. */
   DamagedLogReader damagedLog() {
     return new DamagedLogReader(runs, gaps);
-  }
-
-  /** Returns the segment where the next batch is appended; null if a new one is needed. */
-  @Nullable Segment tail() {
-    return tail;
   }
 
   /**
@@ -145,22 +126,12 @@ final class LogRecovery {
    */
   @Nullable SegmentFile possiblyUnsyncedFile() {
     boolean synced = nextBatch != newest + 1 || (reached != null && reached.batch() >= newest);
-    return runs.isEmpty() || synced ? null : runs.get(runs.size() - 1).file();
-  }
-
-  /** Returns the newest batch; null if the log is empty. */
-  BatchFormat.@Nullable Header newestBatch() {
-    return newestBatch;
+    return runs.isEmpty() || synced ? null : runs.getLast().file();
   }
 
   /** Returns the batches of all files whose header is intact, but whose records are not. */
   List<SegmentScan.DamagedBatch> damagedBatches() {
-    return scans.stream().flatMap(scan -> scan.damagedBatches().stream()).toList();
-  }
-
-  /** Returns all runs of batches that are needed, in the order of the log. */
-  List<SegmentScan.Run> runs() {
-    return runs;
+    return scans.stream().flatMap(scan -> scan.damagedBatches.stream()).toList();
   }
 
   /** Returns the files without needed batches. */
@@ -181,20 +152,20 @@ final class LogRecovery {
       return;
     }
     AffectedGroups affected = new AffectedGroups(scans, runs, oldest, reached);
-    findGaps(runs, affected);
+    findGaps(affected);
     if (!gaps.isEmpty() || !runs.equals(replayed)) {
       forgetReplayed();
       totalBytes += readBytes; // All files are read a second time.
       replay(runs);
     }
-    checkEnd(runs.get(runs.size() - 1), affected);
-    damage = affected.damage();
-    String ofEveryGroup = affected.ofEveryGroup();
+    checkEnd(runs.getLast(), affected);
+    damage = affected.damage;
+    String ofEveryGroup = affected.ofEveryGroup;
     if (ofEveryGroup != null) {
       damageOfEveryGroup = ofEveryGroup;
       index.groups().forEach(group -> damage.putIfAbsent(group, ofEveryGroup));
     }
-    endTail(runs.get(runs.size() - 1));
+    endTail(runs.getLast());
     for (String message : new HashSet<>(damage.values())) {
       log.error(
           "{} The affected groups do not vote on this node until they have learned the lost records"
@@ -227,11 +198,14 @@ final class LogRecovery {
     }
     SegmentContent lastContent = content(last.getValue());
     SegmentScan lastScan = scan(last.getValue(), lastContent, SegmentScan.Listener.NONE);
-    long needed = neededBy(lastScan);
+    long needed = newestOf(lastScan.runs).map(BatchFormat.Header::oldest).orElse(1L);
     for (Map.Entry<Long, SegmentFile> each : inOrder.entrySet()) {
       scanAndReplay(each.getValue(), each.getKey(), each.getKey() >= needed);
     }
-    replayNeeded(lastScan, last.getKey(), needed, lastContent);
+    for (SegmentScan.Run run : lastScan.runsOf(last.getKey(), needed)) {
+      replay(run, lastContent, true);
+      replayed.add(run);
+    }
   }
 
   /** Adds each batch of a needed segment to the index as soon as it is verified. */
@@ -249,7 +223,7 @@ final class LogRecovery {
                 endReplayed = batch.end();
               }
             });
-    for (SegmentScan.Run run : scan.runs()) {
+    for (SegmentScan.Run run : scan.runs) {
       if (isNeeded && run.base() == base && run.first() > before) {
         replayed.add(run);
         before = run.last().number();
@@ -271,24 +245,8 @@ final class LogRecovery {
     return header == null ? 0 : header.base();
   }
 
-  private static long neededBy(SegmentScan newest) {
-    long needed = 1;
-    long number = 0;
-    for (SegmentScan.Run run : newest.runs()) {
-      if (run.last().number() > number) {
-        number = run.last().number();
-        needed = run.last().oldest();
-      }
-    }
-    return needed;
-  }
-
-  private void replayNeeded(SegmentScan scan, long base, long needed, SegmentContent content)
-      throws IOException {
-    for (SegmentScan.Run run : scan.runsOf(base, needed)) {
-      replay(run, content, true);
-      replayed.add(run);
-    }
+  private static Optional<BatchFormat.Header> newestOf(List<SegmentScan.Run> runs) {
+    return runs.stream().map(SegmentScan.Run::last).max(comparingLong(BatchFormat.Header::number));
   }
 
   /**
@@ -319,34 +277,29 @@ final class LogRecovery {
    * Returns the runs that the log consists of, sorted by number. Uses one file for each segment.
    */
   private List<SegmentScan.Run> runsInUse() {
-    for (SegmentScan scan : scans) {
-      for (SegmentScan.Run run : scan.runs()) {
-        if (run.last().number() > seen) {
-          seen = run.last().number();
-          oldest = run.last().oldest();
-        }
-      }
-    }
+    var highest = newestOf(scans.stream().flatMap(scan -> scan.runs.stream()).toList());
+    seen = highest.map(BatchFormat.Header::number).orElse(0L);
+    oldest = highest.map(BatchFormat.Header::oldest).orElse(1L);
     Map<Long, SegmentScan> chosen = new TreeMap<>();
     for (SegmentScan scan : scans) {
-      for (SegmentScan.Run run : scan.runs()) {
+      for (SegmentScan.Run run : scan.runs) {
         if (run.last().number() >= oldest) {
           SegmentScan other = chosen.putIfAbsent(run.base(), scan);
           if (other != null && other != scan) {
-            log.warn("{} and {} contain the same part of the log.", other.file(), scan.file());
+            log.warn("{} and {} contain the same part of the log.", other.file, scan.file);
             if (countBatches(scan, run.base()) > countBatches(other, run.base())) {
               chosen.put(run.base(), scan);
             }
           }
-          inUse.add(scan.file());
+          inUse.add(scan.file);
         }
       }
     }
     List<SegmentScan.Run> runs = new ArrayList<>();
     chosen.forEach((base, scan) -> runs.addAll(scan.runsOf(base, oldest)));
-    runs.sort(Comparator.comparingLong(SegmentScan.Run::first));
+    runs.sort(comparingLong(SegmentScan.Run::first));
     if (!runs.isEmpty()) {
-      newestBatch = runs.get(runs.size() - 1).last();
+      newestBatch = runs.getLast().last();
       newest = newestBatch.number();
     }
     return runs;
@@ -358,7 +311,7 @@ final class LogRecovery {
         .sum();
   }
 
-  private void findGaps(List<SegmentScan.Run> runs, AffectedGroups affected) throws IOException {
+  private void findGaps(AffectedGroups affected) throws IOException {
     long expected = oldest;
     SegmentScan.Run before = null;
     for (SegmentScan.Run run : runs) {
@@ -397,8 +350,9 @@ final class LogRecovery {
     }
     long certain = Math.max(torn - 1, reached == null ? 0 : reached.batch());
     if (certain > newest) {
-      boolean onlyEmptyBatch = reached != null && reached.empty() && certain == newest + 1;
-      if (!(onlyEmptyBatch && reached != null && reached.batch() == certain)) {
+      boolean onlyEmptyBatch =
+          certain == newest + 1 && reached != null && reached.empty() && reached.batch() == certain;
+      if (!onlyEmptyBatch) {
         AffectedGroups.Gap gap = new AffectedGroups.Gap(newest + 1, certain, where(last, null));
         int[] groups = affected.add(gap);
         RecentGroups.Range end = new RecentGroups.Range(newest + 1, certain, groups, logBytes, 0);
@@ -460,7 +414,7 @@ final class LogRecovery {
       if (gap.first() > newestReplayed && gap.last() < next) {
         recentGroups.addLost(
             new RecentGroups.Range(gap.first(), gap.last(), gap.groups(), logBytes, 0));
-        if (gap.last() >= segment.base() && gap.groups() != GroupSet.EVERY) {
+        if (gap.last() >= segment.base && gap.groups() != GroupSet.EVERY) {
           index.lost(gap.groups());
         }
       }
@@ -470,11 +424,11 @@ final class LogRecovery {
   /** Returns the segment with this base, and seals the former one if that is another. */
   private Segment open(SegmentFile file, long base) {
     Segment segment = tail;
-    if (segment != null && segment.base() == base) {
+    if (segment != null && segment.base == base) {
       return segment;
     }
     if (segment != null) {
-      seal(newestReplayed, endReplayed);
+      index.moveOutOfMemory(index.seal(newestReplayed, endReplayed));
     }
     Segment next = new Segment(file, base);
     index.open(next);
@@ -490,17 +444,13 @@ final class LogRecovery {
     newestReplayed = number;
   }
 
-  private void seal(long lastBatch, int end) {
-    index.moveOutOfMemory(index.seal(lastBatch, end));
-  }
-
   /**
    * Ends the last segment if it has damage, or if a batch after it is missing. New batches then go
    * to another file.
    */
   private void endTail(SegmentScan.Run last) {
     if (tail != null && (nextBatch != newest + 1 || (isDamaged() && !isWhole(last)))) {
-      seal(newest, last.last().end());
+      index.moveOutOfMemory(index.seal(newest, last.last().end()));
       tail = null;
     }
   }

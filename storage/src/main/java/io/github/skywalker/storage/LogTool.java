@@ -203,8 +203,8 @@ public final class LogTool {
 
   private int verify(OfflineLog log) throws IOException {
     OfflineRecords records = log.records();
-    JournalIndex index = records.index;
-    LogRecovery recovery = records.recovery;
+    JournalIndex index = records.index();
+    LogRecovery recovery = records.recovery();
     out.println(
         log.directory()
             + ": node "
@@ -221,8 +221,8 @@ public final class LogTool {
               index.last(each),
               index.cleanedUpTo(each)));
     }
-    Map<Integer, String> damage = recovery.damage();
-    boolean ofEveryGroup = recovery.damageOfEveryGroup() != null;
+    Map<Integer, String> damage = recovery.damage;
+    boolean ofEveryGroup = recovery.damageOfEveryGroup != null;
     if (damage.isEmpty() && !ofEveryGroup) {
       printIntact(recovery);
       return INTACT;
@@ -241,18 +241,18 @@ public final class LogTool {
 
   private void files(OfflineLog log, LogRecovery recovery) {
     Map<Path, List<String>> held = new TreeMap<>();
-    for (SegmentScan.Run run : recovery.runs()) {
+    for (SegmentScan.Run run : recovery.runs) {
       held.computeIfAbsent(run.file().path(), _ -> new ArrayList<>())
           .add("batches " + run.first() + " to " + run.last().number());
     }
-    for (SegmentFile file : log.files()) {
+    for (SegmentFile file : log.files) {
       List<String> runs = held.getOrDefault(file.path(), List.of("no needed batches"));
       out.println(file + ", " + file.capacity() + " bytes: " + String.join(", ", runs));
     }
   }
 
   private void printIntact(LogRecovery recovery) {
-    long newest = recovery.nextBatch() - 1;
+    long newest = recovery.nextBatch - 1;
     for (SegmentScan.DamagedBatch damaged : recovery.damagedBatches()) {
       if (damaged.header().number() > newest) {
         out.println(
@@ -268,7 +268,7 @@ public final class LogTool {
   /** Lists all batches and records of all files, needed or not. */
   private int dump(OfflineLog log) throws IOException {
     CRC32C crc = new CRC32C();
-    for (SegmentFile file : log.files()) {
+    for (SegmentFile file : log.files) {
       SegmentContent content = SegmentContent.of(file);
       BatchFormat.Header batch = SegmentScan.next(content, 0, crc);
       while (batch != null) {

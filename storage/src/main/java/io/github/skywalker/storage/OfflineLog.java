@@ -31,7 +31,7 @@ public final class OfflineLog implements Closeable {
   private final @Nullable Closeable lock;
   private final NodeMeta meta;
   private final OpenFiles open = new OpenFiles(disk);
-  private final List<SegmentFile> files = new ArrayList<>();
+  final List<SegmentFile> files = new ArrayList<>();
 
   /**
    * Opens the data directory.
@@ -91,17 +91,13 @@ public final class OfflineLog implements Closeable {
     return directory;
   }
 
-  Path logDirectory() {
+  private Path logDirectory() {
     return directory.resolve(NodeDirectory.LOG);
   }
 
   /** Returns the facts about the node and its peers. */
   public NodeMeta meta() {
     return meta;
-  }
-
-  List<SegmentFile> files() {
-    return files;
   }
 
   /**

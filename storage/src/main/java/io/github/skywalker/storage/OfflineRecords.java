@@ -10,15 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The records in the log of a stopped node that are still needed: for each group the newest state,
  * and for each instance the newest value. A node that starts reads the same records.
  */
-public final class OfflineRecords {
-
-  final JournalIndex index;
-  final LogRecovery recovery;
-
-  OfflineRecords(JournalIndex index, LogRecovery recovery) {
-    this.index = index;
-    this.recovery = recovery;
-  }
+public record OfflineRecords(JournalIndex index, LogRecovery recovery) {
 
   /** Returns the groups with a record in the log. */
   public SortedSet<Integer> groups() {
@@ -27,12 +19,12 @@ public final class OfflineRecords {
 
   /** Returns the groups that may have lost records, with a description of the damage. */
   public Map<Integer, String> damage() {
-    return recovery.damage();
+    return recovery.damage;
   }
 
   /** Returns the number of the newest batch. */
   public long newestBatch() {
-    return recovery.nextBatch() - 1;
+    return recovery.nextBatch - 1;
   }
 
   /**
@@ -41,7 +33,7 @@ public final class OfflineRecords {
    * @throws DamagedException if the record can no longer be read
    */
   public @Nullable LogRecord state(int group) throws IOException {
-    return RecordReader.state(index, group);
+    return RecordReader.newest(index, group, LogRecord.Kind.STATE, 0);
   }
 
   /** Returns the highest instance with a value of the group; 0 if there is none. */
@@ -60,6 +52,6 @@ public final class OfflineRecords {
    * @throws DamagedException if the record can no longer be read
    */
   public @Nullable LogRecord read(int group, long instance) throws IOException {
-    return RecordReader.value(index, group, instance);
+    return RecordReader.newest(index, group, LogRecord.Kind.VALUE, instance);
   }
 }

@@ -10,18 +10,8 @@ final class RecordReader {
 
   private RecordReader() {}
 
-  /** Returns the newest state of a group; null if it has none. */
-  static @Nullable LogRecord state(JournalIndex index, int group) throws IOException {
-    return newest(index, group, LogRecord.Kind.STATE, 0);
-  }
-
-  /** Returns the newest value record of an instance; null if there is none. */
-  static @Nullable LogRecord value(JournalIndex index, int group, long instance)
-      throws IOException {
-    return newest(index, group, LogRecord.Kind.VALUE, instance);
-  }
-
-  private static @Nullable LogRecord newest(
+  /** Returns the newest state of a group, or value of an instance; null if there is none. */
+  static @Nullable LogRecord newest(
       JournalIndex index, int group, LogRecord.Kind kind, long instance) throws IOException {
     while (true) {
       RecordPosition place =
@@ -45,7 +35,7 @@ final class RecordReader {
     Segment segment = place.segment();
     ByteBuffer bytes = ByteBuffer.allocate(place.length());
     try {
-      segment.file().read(bytes, place.offset());
+      segment.file.read(bytes, place.offset());
     } catch (IOException e) {
       if (segment.retired()) {
         return null;
@@ -66,7 +56,7 @@ final class RecordReader {
         String.format(
             "The record of group %s at instance %s, at offset %s of %s, is damaged. Nothing was"
                 + " changed. Stop the node and check the disk.",
-            group, instance, place.offset(), segment.file()));
+            group, instance, place.offset(), segment.file));
   }
 
   private static boolean isRecord(
@@ -81,6 +71,6 @@ final class RecordReader {
 
   /** Returns the stored checksum of a record, without the salt of its segment. */
   private static int checksum(ByteBuffer record, Segment segment) {
-    return record.getInt(0) ^ BatchFormat.salt(segment.base());
+    return record.getInt(0) ^ BatchFormat.salt(segment.base);
   }
 }

@@ -24,8 +24,10 @@ final class Segment {
    */
   record Holding(int group, long first, long last, long bytes) {}
 
-  private final SegmentFile file;
-  private final long base;
+  final SegmentFile file;
+
+  /** The number of the first batch. */
+  final long base;
 
   // Set when the segment is sealed.
   private long lastBatch;
@@ -58,15 +60,6 @@ final class Segment {
   Segment(SegmentFile file, long base) {
     this.file = file;
     this.base = base;
-  }
-
-  SegmentFile file() {
-    return file;
-  }
-
-  /** Returns the number of the first batch. */
-  long base() {
-    return base;
   }
 
   /** Returns the number of the last batch. */

@@ -127,9 +127,7 @@ final class SegmentFiles {
       }
     }
     List<SegmentFile> found = SegmentFile.find(directory, names, open);
-    for (SegmentFile file : found) {
-      totalBytes += file.capacity();
-    }
+    totalBytes = found.stream().mapToLong(SegmentFile::capacity).sum();
     return found;
   }
 

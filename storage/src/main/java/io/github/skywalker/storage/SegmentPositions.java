@@ -7,11 +7,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,7 +65,7 @@ final class SegmentPositions {
     try {
       int[] checksums = entryChecksums(segment, positions);
       byte[] summary = summary(segment, checksums);
-      if (!Arrays.equals(summary, index.summary(segment.base()))) {
+      if (!Arrays.equals(summary, index.summary(segment.base))) {
         List<SegmentIndex.Entry> entries = new ArrayList<>();
         for (int i = 0; i < positions.length; i++) {
           if (positions[i].count() > 0) {
@@ -73,7 +73,7 @@ final class SegmentPositions {
             entries.add(new SegmentIndex.Entry(group, encode(segment, group, positions[i])));
           }
         }
-        index.put(segment.base(), entries, summary);
+        index.put(segment.base, entries, summary);
       }
       segment.entryChecksums = checksums;
       segment.indexed = true;
@@ -97,7 +97,7 @@ final class SegmentPositions {
       return;
     }
     try {
-      index.remove(segment.base());
+      index.remove(segment.base);
     } catch (IOException e) {
       fail(e);
     }
@@ -105,10 +105,7 @@ final class SegmentPositions {
 
   /** Removes all other segments from the index. */
   void forgetOthers(Segment[] sealed) {
-    Set<Long> known = new HashSet<>();
-    for (Segment segment : sealed) {
-      known.add(segment.base());
-    }
+    Set<Long> known = Arrays.stream(sealed).map(each -> each.base).collect(Collectors.toSet());
     try {
       for (long base : index.segments()) {
         if (!known.contains(base)) {
@@ -135,7 +132,7 @@ final class SegmentPositions {
       return new PositionList(); // The index has entries only for groups with values.
     }
     int group = segment.groups()[at];
-    Key key = new Key(segment.base(), group);
+    Key key = new Key(segment.base, group);
     synchronized (cache) {
       PositionList cached = cache.get(key);
       if (cached != null) {
@@ -150,8 +147,7 @@ final class SegmentPositions {
     if (segment.retired()) {
       return null;
     }
-    log.warn(
-        "The index has no valid entry for {}. Rebuilding it from the journal.", segment.file());
+    log.warn("The index has no valid entry for {}. Rebuilding it from the journal.", segment.file);
     PositionList[] rebuilt = SegmentReplay.positions(segment);
     if (rebuilt == null) {
       return null;
@@ -186,7 +182,7 @@ final class SegmentPositions {
     }
     try {
       int group = segment.groups()[at];
-      byte[] bytes = index.entry(segment.base(), group);
+      byte[] bytes = index.entry(segment.base, group);
       if (bytes == null || bytes.length < Integer.BYTES) {
         return null;
       }
@@ -223,7 +219,7 @@ final class SegmentPositions {
   private int entryCrc(Segment segment, int group, byte[] entry, int end) {
     CRC32C crc = new CRC32C();
     crc.update(
-        ByteBuffer.allocate(20).putLong(dataIdHash).putLong(segment.base()).putInt(group).array());
+        ByteBuffer.allocate(20).putLong(dataIdHash).putLong(segment.base).putInt(group).array());
     crc.update(entry, 0, end);
     return (int) crc.getValue();
   }
@@ -238,7 +234,7 @@ final class SegmentPositions {
     summary
         .put(VERSION)
         .putLong(dataIdHash)
-        .putLong(segment.base())
+        .putLong(segment.base)
         .putLong(segment.lastBatch())
         .putInt(segment.end());
     GroupSet.encode(groups, summary);

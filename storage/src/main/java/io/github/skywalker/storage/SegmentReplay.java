@@ -57,16 +57,16 @@ final class SegmentReplay {
   }
 
   private static PositionList[] readPositions(Segment segment) throws IOException {
-    SegmentContent content = SegmentContent.of(segment.file(), segment.end());
+    SegmentContent content = SegmentContent.of(segment.file, segment.end());
     CRC32C crc = new CRC32C();
     Map<Integer, PositionList> lists = new HashMap<>();
     Map<Integer, Long> cleaned = new HashMap<>();
-    long expected = segment.base();
+    long expected = segment.base;
     int at = 0;
     while (at < content.length()) {
       BatchFormat.Header batch = BatchFormat.header(content, at, crc);
       if (batch == null
-          || batch.base() != segment.base()
+          || batch.base() != segment.base
           || batch.number() != expected
           || !batch.recordsIntact(content, crc)) {
         break;
@@ -92,7 +92,7 @@ final class SegmentReplay {
         GroupSet.sorted(lists.keySet().stream().mapToInt(g -> g).toArray(), lists.size());
     if (expected != segment.lastBatch() + 1 || !Arrays.equals(groups, segment.groups())) {
       throw new DamagedException(
-          segment.file()
+          segment.file
               + " is damaged: batch "
               + expected
               + ", expected at offset "

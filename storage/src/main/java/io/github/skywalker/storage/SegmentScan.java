@@ -52,10 +52,10 @@ final class SegmentScan {
     void intact(BatchFormat.Header batch, int[] groups, RecordHeaders records) throws IOException;
   }
 
-  private final SegmentFile file;
+  final SegmentFile file;
+  final List<Run> runs = new ArrayList<>();
+  final List<DamagedBatch> damagedBatches = new ArrayList<>();
   private final long dataIdHash;
-  private final List<Run> runs = new ArrayList<>();
-  private final List<DamagedBatch> damaged = new ArrayList<>();
 
   SegmentScan(SegmentFile file, SegmentContent content, long dataIdHash, Listener listener)
       throws IOException {
@@ -83,7 +83,7 @@ final class SegmentScan {
       int[] groups = batch.groups(content);
       records.clear();
       if (!batch.recordsIntact(content, crc, records)) {
-        damaged.add(new DamagedBatch(file, batch, groups));
+        damagedBatches.add(new DamagedBatch(file, batch, groups));
         batch = next(content, batch.offset() + BatchFormat.ALIGNMENT, crc);
         continue;
       }
@@ -124,23 +124,11 @@ final class SegmentScan {
     return null;
   }
 
-  SegmentFile file() {
-    return file;
-  }
-
-  List<Run> runs() {
-    return runs;
-  }
-
   /** Returns the runs of one segment that end with batch {@code oldest} or later, in order. */
   List<Run> runsOf(long base, long oldest) {
     return runs.stream()
         .filter(run -> run.base == base && run.last.number() >= oldest)
         .sorted(Comparator.comparingLong(Run::first))
         .toList();
-  }
-
-  List<DamagedBatch> damagedBatches() {
-    return damaged;
   }
 }

@@ -57,8 +57,7 @@ final class IntakeTest {
             ReadConsistency.LINEARIZABLE,
             now,
             1,
-            new CompletableFuture<>(),
-            () -> {});
+            new CompletableFuture<>());
     return intake.ask(query, now, queries -> {});
   }
 

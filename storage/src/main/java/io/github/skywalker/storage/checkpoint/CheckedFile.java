@@ -16,12 +16,10 @@ import java.util.Arrays;
  */
 public final class CheckedFile {
   private final GroupCheckpoints group;
-  private final Disk disk;
   private final String name;
 
   CheckedFile(GroupCheckpoints group, String name) {
     this.group = group;
-    this.disk = group.disk();
     this.name = name;
   }
 
@@ -29,22 +27,18 @@ public final class CheckedFile {
     return group.directory().resolve(name);
   }
 
-  private boolean mayExist() {
-    return group.markers().exists(name);
-  }
-
   /** Replaces the content durably. */
   public void write(byte[] content) throws IOException {
-    DurableFiles.createDirectories(disk, group.directory());
-    DurableFiles.write(disk, path(), withChecksum(content));
+    DurableFiles.createDirectories(group.disk, group.directory());
+    DurableFiles.write(group.disk, path(), withChecksum(content));
     group.markers().setExists(name, true);
   }
 
   /** Replaces the content. After a power cut, the file may be missing or damaged. */
   public void writeWithoutSync(byte[] content) throws IOException {
-    DurableFiles.createDirectories(disk, group.directory());
+    DurableFiles.createDirectories(group.disk, group.directory());
     delete();
-    try (Disk.DiskFile file = disk.open(path())) {
+    try (Disk.DiskFile file = group.disk.open(path())) {
       group.markers().setExists(name, true);
       file.write(ByteBuffer.wrap(withChecksum(content)), 0);
     }
@@ -57,8 +51,8 @@ public final class CheckedFile {
 
   /** Deletes the file if it exists, without a sync. */
   public void delete() throws IOException {
-    if (mayExist() && disk.exists(path())) {
-      disk.delete(path());
+    if (group.markers().exists(name) && group.disk.exists(path())) {
+      group.disk.delete(path());
     }
     group.markers().setExists(name, false);
   }
@@ -69,7 +63,7 @@ public final class CheckedFile {
    * @throws DamagedException if the file is damaged
    */
   public byte[] read() throws IOException {
-    byte[] all = mayExist() ? DurableFiles.read(disk, path()) : null;
+    byte[] all = group.markers().exists(name) ? DurableFiles.read(group.disk, path()) : null;
     if (all == null) {
       return new byte[0];
     }

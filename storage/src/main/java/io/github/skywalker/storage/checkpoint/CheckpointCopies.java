@@ -76,7 +76,7 @@ public final class CheckpointCopies {
   final Labels labels;
   private final Path dataDirectory;
   private final Path path;
-  private final boolean isAllowed;
+  final boolean isAllowed;
   private final Map<Integer, Position> positions = new ConcurrentHashMap<>();
   private final Queue<Queued> queue = new ConcurrentLinkedQueue<>();
 
@@ -139,10 +139,6 @@ public final class CheckpointCopies {
   /** Returns the groups that have a copy. */
   SortedSet<Integer> groups() {
     return new TreeSet<>(positions.keySet());
-  }
-
-  boolean isAllowed() {
-    return isAllowed;
   }
 
   /** Returns the instance of a group's copy; 0 if it has none. */
@@ -357,8 +353,6 @@ public final class CheckpointCopies {
   }
 
   private void deleteTemporaryFile() throws IOException {
-    if (disk.exists(temporaryFile())) {
-      disk.delete(temporaryFile());
-    }
+    DurableFiles.deleteTreeIfExists(disk, temporaryFile());
   }
 }

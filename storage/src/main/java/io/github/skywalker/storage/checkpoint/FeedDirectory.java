@@ -34,7 +34,7 @@ public final class FeedDirectory {
 
   /** Does not use the disk yet. */
   public FeedDirectory(GroupCheckpoints group) {
-    this.disk = group.disk();
+    this.disk = group.disk;
     this.directory = group.directory().resolve(NAME);
   }
 
@@ -45,7 +45,7 @@ public final class FeedDirectory {
 
   /** The place for the feed between a close of the node and its next start. */
   public KeptFeed kept() {
-    return new KeptFeed(disk, DurableFiles.parent(directory));
+    return new KeptFeed(disk, directory.resolveSibling(KeptFeed.NAME));
   }
 
   /** Returns the name of a new file. The first call deletes the files of earlier processes. */

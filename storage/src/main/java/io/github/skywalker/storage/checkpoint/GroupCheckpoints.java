@@ -49,7 +49,7 @@ public final class GroupCheckpoints {
 
   private static final Logger log = LoggerFactory.getLogger(GroupCheckpoints.class);
 
-  private final Disk disk;
+  final Disk disk;
   private final Path dataDirectory;
   private final int group;
   private final SuspectState suspect;
@@ -95,7 +95,7 @@ public final class GroupCheckpoints {
     this.disk = disk;
     this.dataDirectory = dataDirectory;
     this.group = group;
-    this.suspect = new SuspectState(this, disk);
+    this.suspect = new SuspectState(this);
     this.markers = new GroupMarkers(this);
   }
 
@@ -164,11 +164,6 @@ public final class GroupCheckpoints {
   }
 
   /** Returns the ids of the groups that have a directory for checkpoints in a data directory. */
-  public static SortedSet<Integer> groups(Path dataDirectory) throws IOException {
-    return groups(new ReadOnlyDisk(), dataDirectory);
-  }
-
-  /** Like {@link #groups(Path)}, on a given disk. */
   public static SortedSet<Integer> groups(Disk disk, Path dataDirectory) throws IOException {
     Path directory = groupsIn(dataDirectory);
     SortedSet<Integer> ids = new TreeSet<>();
@@ -244,10 +239,6 @@ public final class GroupCheckpoints {
   /** The group in a log line. */
   public String label() {
     return labels().ofGroup(group);
-  }
-
-  Disk disk() {
-    return disk;
   }
 
   /** Returns the directory of the group, which may not exist. */
@@ -672,7 +663,7 @@ public final class GroupCheckpoints {
    */
   public void extend(long base, Path file, String name, CheckpointManifest manifest)
       throws IOException {
-    Path taking = directory().resolve(TAKING + manifest.instance());
+    Path taking = takingDirectory(manifest.instance());
     if (base == 0) {
       DurableFiles.createDirectories(disk, taking);
     } else {
@@ -850,7 +841,7 @@ public final class GroupCheckpoints {
 
   /** Returns the way to take a checkpoint that shares its syncs with other groups. */
   public SmallCheckpoints small() {
-    return new SmallCheckpoints(this, copies);
+    return new SmallCheckpoints(this, copies, disk);
   }
 
   /** Returns the state that the last repair has replaced. */

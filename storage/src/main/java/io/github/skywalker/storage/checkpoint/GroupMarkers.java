@@ -48,7 +48,7 @@ public final class GroupMarkers {
 
   GroupMarkers(GroupCheckpoints group) {
     this.group = group;
-    this.disk = group.disk();
+    this.disk = group.disk;
   }
 
   /** Notes a name in the directory of the group. */

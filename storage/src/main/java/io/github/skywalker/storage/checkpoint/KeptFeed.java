@@ -14,12 +14,11 @@ import org.jspecify.annotations.Nullable;
  * The files are not synced: a checksum shows whether they are complete, and a start can do without
  * them. Not thread-safe.
  */
-public final class KeptFeed {
+public record KeptFeed(Disk disk, Path directory) {
 
-  private static final String NAME = "kept-feed";
+  static final String NAME = "kept-feed";
   private static final String INDEX = "index";
   private static final int INDEX_BYTES = 2 * Long.BYTES + Integer.BYTES;
-  private static final int PIECE_BYTES = 64 << 10;
 
   /**
    * The place of a feed in the log.
@@ -28,18 +27,6 @@ public final class KeptFeed {
    * @param lastCall the last instance up to it at which the machine of the feed was called
    */
   public record Point(long instance, long lastCall) {}
-
-  private final Disk disk;
-  private final Path directory;
-
-  KeptFeed(Disk disk, Path group) {
-    this.disk = disk;
-    this.directory = group.resolve(NAME);
-  }
-
-  public Path directory() {
-    return directory;
-  }
 
   /** Makes the directory empty, for the files of a feed. */
   public void begin() throws IOException {
@@ -74,21 +61,10 @@ public final class KeptFeed {
     if (disk.exists(files)) {
       for (String name : disk.list(files).stream().sorted().toList()) {
         checksum.update(name.getBytes(StandardCharsets.UTF_8));
-        add(files.resolve(name), checksum);
+        var _ = CheckpointFiles.describe(disk, files.resolve(name), name, false, checksum::update);
       }
     }
     return index.putInt((int) checksum.getValue()).flip();
-  }
-
-  private void add(Path path, CRC32C checksum) throws IOException {
-    try (Disk.DiskFile file = disk.open(path)) {
-      long size = file.size();
-      for (long at = 0; at < size; at += PIECE_BYTES) {
-        ByteBuffer piece = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, size - at));
-        file.read(piece, at);
-        checksum.update(piece.array());
-      }
-    }
   }
 
   /** Deletes the files, if there are any. */

@@ -30,7 +30,7 @@ public record LinkedFiles(
       Collection<Integer> machines,
       DeclaredFiles declared)
       throws IOException {
-    Disk disk = checkpoints.disk();
+    Disk disk = checkpoints.disk;
     if (!disk.hasStamps()) {
       return NONE;
     }
@@ -69,7 +69,7 @@ public record LinkedFiles(
     }
     for (Map.Entry<String, Disk.Stamp> file : new TreeMap<>(stamps).entrySet()) {
       String name = file.getKey();
-      Disk.Stamp now = checkpoints.disk().stamp(checkpoints.directoryOf(instance).resolve(name));
+      Disk.Stamp now = checkpoints.disk.stamp(checkpoints.directoryOf(instance).resolve(name));
       if (now != null && !now.equals(file.getValue())) {
         try {
           checkpoints.verify(checkpoints.manifest(instance), item -> item.name().equals(name));

@@ -45,7 +45,7 @@ final class NewFiles {
 
   NewFiles(GroupCheckpoints checkpoints, DeclaredFiles declared) {
     this.checkpoints = checkpoints;
-    this.disk = checkpoints.disk();
+    this.disk = checkpoints.disk;
     this.declared = declared;
     this.previous = checkpoints.ofMachines();
   }

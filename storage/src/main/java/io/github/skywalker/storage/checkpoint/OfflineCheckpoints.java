@@ -32,7 +32,7 @@ public final class OfflineCheckpoints implements Closeable {
 
   /** Returns the groups that may have a checkpoint. */
   public SortedSet<Integer> groups() throws IOException {
-    SortedSet<Integer> groups = GroupCheckpoints.groups(dataDirectory);
+    SortedSet<Integer> groups = GroupCheckpoints.groups(source, dataDirectory);
     groups.addAll(copies.groups());
     return groups;
   }

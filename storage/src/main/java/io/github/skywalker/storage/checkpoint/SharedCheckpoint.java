@@ -30,7 +30,7 @@ public record SharedCheckpoint(GroupCheckpoints source, CheckpointManifest manif
    */
   public void writeTo(GroupCheckpoints target, long instance, byte[] state, byte[] feed)
       throws IOException {
-    Disk disk = target.disk();
+    Disk disk = target.disk;
     Path directory = target.begin(instance, List.of());
     try {
       List<Item> files = new ArrayList<>();

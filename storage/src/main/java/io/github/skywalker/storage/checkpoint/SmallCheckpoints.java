@@ -16,23 +16,13 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: as for {@link GroupCheckpoints}.
  */
-public final class SmallCheckpoints {
+public record SmallCheckpoints(GroupCheckpoints checkpoints, CheckpointCopies copies, Disk disk) {
   private static final Logger log = LoggerFactory.getLogger(SmallCheckpoints.class);
 
   /** A checkpoint whose copy waits for a sync. */
   public interface Unsealed {
     /** Syncs all copies that wait, unless another group has done so, and renames the directory. */
     CheckpointManifest seal() throws IOException;
-  }
-
-  private final GroupCheckpoints checkpoints;
-  private final CheckpointCopies copies;
-  private final Disk disk;
-
-  SmallCheckpoints(GroupCheckpoints checkpoints, CheckpointCopies copies) {
-    this.checkpoints = checkpoints;
-    this.copies = copies;
-    this.disk = checkpoints.disk();
   }
 
   /** Like {@link GroupCheckpoints#begin}, without a sync. */
@@ -58,7 +48,7 @@ public final class SmallCheckpoints {
    */
   public @Nullable Unsealed queue(long instance, byte[] state, DeclaredFiles declared)
       throws IOException {
-    if (!copies.isAllowed() || instance <= checkpoints.newest()) {
+    if (!copies.isAllowed || instance <= checkpoints.newest()) {
       return null;
     }
     Path taking = checkpoints.takingDirectory(instance);

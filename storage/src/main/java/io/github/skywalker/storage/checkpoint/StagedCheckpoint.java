@@ -78,7 +78,7 @@ public final class StagedCheckpoint {
       int manifestBytes) {
     this.local = local;
     this.checkpoints = checkpoints;
-    this.disk = checkpoints.disk();
+    this.disk = checkpoints.disk;
     this.instance = instance;
     this.manifestCrc = manifestCrc;
     this.manifestBytes = manifestBytes;
@@ -119,7 +119,7 @@ public final class StagedCheckpoint {
     StagedCheckpoint staged =
         new StagedCheckpoint(checkpoints, local, instance, manifestCrc, manifestBytes);
     staged.clearOthers();
-    DurableFiles.createDirectories(checkpoints.disk(), staged.directory);
+    DurableFiles.createDirectories(checkpoints.disk, staged.directory);
     staged.resume();
     return staged;
   }

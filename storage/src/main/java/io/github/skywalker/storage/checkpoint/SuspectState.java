@@ -23,9 +23,9 @@ public final class SuspectState {
   private final Disk disk;
   private volatile boolean exists;
 
-  SuspectState(GroupCheckpoints checkpoints, Disk disk) {
+  SuspectState(GroupCheckpoints checkpoints) {
     this.checkpoints = checkpoints;
-    this.disk = disk;
+    this.disk = checkpoints.disk;
   }
 
   private Path place() {

@@ -1,5 +1,6 @@
 package io.github.skywalker.storage.checkpoint;
 
+import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
 import io.github.skywalker.storage.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -7,33 +8,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The files that one machine has written for a new checkpoint, to notice a later change. */
-public final class WrittenFiles {
-  private final Disk disk;
-  private final Path checkpoint;
-  private final int machine;
-  private final DeclaredFiles declared;
-  private final List<CheckpointManifest.Item> items;
-
-  private WrittenFiles(Disk disk, Path checkpoint, int machine, DeclaredFiles declared)
-      throws IOException {
-    this.disk = disk;
-    this.checkpoint = checkpoint;
-    this.machine = machine;
-    this.declared = declared;
-    this.items = read();
-  }
+public record WrittenFiles(
+    Disk disk, Path checkpoint, int machine, DeclaredFiles declared, List<Item> items) {
 
   /** Reads the files of a machine. Of an immutable file, it reads only the size. */
   public static WrittenFiles of(
       GroupCheckpoints checkpoints, Path checkpoint, int machine, DeclaredFiles declared)
       throws IOException {
-    return new WrittenFiles(checkpoints.disk(), checkpoint, machine, declared);
+    Disk disk = checkpoints.disk;
+    return new WrittenFiles(
+        disk, checkpoint, machine, declared, read(disk, checkpoint, machine, declared));
   }
 
   /** Returns the names of the regular files of a machine, as a manifest has them. */
   public static List<String> names(GroupCheckpoints checkpoints, Path checkpoint, int machine)
       throws IOException {
-    return names(checkpoints.disk(), checkpoint, machine);
+    return names(checkpoints.disk, checkpoint, machine);
   }
 
   static List<String> names(Disk disk, Path checkpoint, int machine) throws IOException {
@@ -56,12 +46,13 @@ public final class WrittenFiles {
     }
   }
 
-  private List<CheckpointManifest.Item> read() throws IOException {
-    List<CheckpointManifest.Item> found = new ArrayList<>();
+  private static List<Item> read(Disk disk, Path checkpoint, int machine, DeclaredFiles declared)
+      throws IOException {
+    List<Item> found = new ArrayList<>();
     for (String name : names(disk, checkpoint, machine)) {
       if (declared.isImmutable(name)) {
         try (Disk.DiskFile file = disk.open(checkpoint.resolve(name))) {
-          found.add(new CheckpointManifest.Item(name, file.size(), 0));
+          found.add(new Item(name, file.size(), 0));
         }
       } else {
         found.add(CheckpointFiles.describe(disk, checkpoint.resolve(name), name, false));
@@ -77,6 +68,6 @@ public final class WrittenFiles {
 
   /** Reads the files again, and returns whether they are the same. */
   public boolean isUnchanged() throws IOException {
-    return items.equals(read());
+    return items.equals(read(disk, checkpoint, machine, declared));
   }
 }

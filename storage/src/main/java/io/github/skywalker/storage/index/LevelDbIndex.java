@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.iq80.leveldb.CompressionType;
@@ -101,7 +102,9 @@ public final class LevelDbIndex implements SegmentIndex {
     try {
       return new LevelDbIndex(directory, reserve, openOrCreate(directory));
     } catch (IOException | RuntimeException | LinkageError | AssertionError | InternalError e) {
-      throwIfOutOfDescriptors(directory, e);
+      if (e instanceof Exception && Descriptors.areExhausted()) {
+        throw Descriptors.explain(directory, new IOException(ExceptionText.rawMessage(e), e));
+      }
       log.warn(
           "The index in {} is not used, because LevelDB cannot run ({}). The log needs more"
               + " memory.",
@@ -125,12 +128,6 @@ public final class LevelDbIndex implements SegmentIndex {
           ExceptionText.rawMessage(e));
       deleteAll(directory);
       return openDatabase(directory);
-    }
-  }
-
-  private static void throwIfOutOfDescriptors(Path directory, Throwable e) throws IOException {
-    if (e instanceof Exception && Descriptors.areExhausted()) {
-      throw Descriptors.explain(directory, new IOException(ExceptionText.rawMessage(e), e));
     }
   }
 
@@ -166,7 +163,8 @@ public final class LevelDbIndex implements SegmentIndex {
       Field executor = db.getClass().getDeclaredField("compactionExecutor");
       executor.setAccessible(true);
       original = (ExecutorService) executor.get(db);
-      executor.set(db, Executors.newSingleThreadExecutor(LevelDbIndex::newDaemon));
+      ThreadFactory daemons = Thread.ofPlatform().name("leveldb-compaction").daemon().factory();
+      executor.set(db, Executors.newSingleThreadExecutor(daemons));
     } catch (ReflectiveOperationException e) {
       throw new IOException("This version of LevelDB is not supported", e);
     }
@@ -178,12 +176,6 @@ public final class LevelDbIndex implements SegmentIndex {
       Thread.currentThread().interrupt(); // The next call throws.
     }
     suspendCompactions(db);
-  }
-
-  private static Thread newDaemon(Runnable task) {
-    Thread thread = new Thread(task, "leveldb-compaction");
-    thread.setDaemon(true);
-    return thread;
   }
 
   /**
@@ -293,20 +285,14 @@ public final class LevelDbIndex implements SegmentIndex {
   @Override
   public synchronized List<Long> segments() throws IOException {
     DB db = usable();
-    List<Long> segments = new ArrayList<>();
-    try (DBIterator iterator = db.iterator()) {
-      iterator.seek(new byte[] {SUMMARY});
-      while (iterator.hasNext()) {
-        byte[] key = iterator.next().getKey();
-        if (key.length != 1 + Long.BYTES || key[0] != SUMMARY) {
-          break;
-        }
-        segments.add(ByteBuffer.wrap(key).getLong(1));
-      }
+    try {
+      return keysFrom(db, new byte[] {SUMMARY}).stream()
+          .takeWhile(key -> key.length == 1 + Long.BYTES)
+          .map(key -> ByteBuffer.wrap(key).getLong(1))
+          .toList();
     } catch (RuntimeException | InternalError e) {
       throw failure(e);
     }
-    return segments;
   }
 
   @Override
@@ -315,14 +301,8 @@ public final class LevelDbIndex implements SegmentIndex {
     checkRoom();
     byte[] prefix = Arrays.copyOf(entryKey(segment, 0), 1 + Long.BYTES);
     try {
-      // The keys are collected first, because a compaction can delete the tables of an iterator.
-      List<byte[]> keys = new ArrayList<>(List.of(summaryKey(segment)));
-      try (DBIterator iterator = db.iterator()) {
-        iterator.seek(prefix);
-        while (iterator.hasNext() && startsWith(iterator.peekNext().getKey(), prefix)) {
-          keys.add(iterator.next().getKey());
-        }
-      }
+      List<byte[]> keys = keysFrom(db, prefix);
+      keys.addFirst(summaryKey(segment));
       write(db, keys, WriteBatch::delete);
     } catch (IOException | RuntimeException | InternalError e) {
       throw failure(e);
@@ -376,9 +356,17 @@ public final class LevelDbIndex implements SegmentIndex {
         "The index in " + directory + " failed: " + ExceptionText.rawMessage(e), e);
   }
 
-  private static boolean startsWith(byte[] key, byte[] prefix) {
-    return key.length >= prefix.length
-        && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+  /** Collects the keys with a prefix, because a compaction can delete the tables of an iterator. */
+  private static List<byte[]> keysFrom(DB db, byte[] prefix) throws IOException {
+    List<byte[]> keys = new ArrayList<>();
+    try (DBIterator iterator = db.iterator()) {
+      iterator.seek(prefix);
+      while (iterator.hasNext()
+          && Arrays.equals(Arrays.copyOf(iterator.peekNext().getKey(), prefix.length), prefix)) {
+        keys.add(iterator.next().getKey());
+      }
+    }
+    return keys;
   }
 
   private static byte[] entryKey(long segment, int group) {

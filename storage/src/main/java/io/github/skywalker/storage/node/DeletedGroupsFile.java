@@ -14,16 +14,8 @@ import org.jspecify.annotations.Nullable;
  * The ids of the deleted groups of which nothing remains on a node. They are stored as ranges, so
  * the size follows the number of the groups that exist. Rule D10. Not thread-safe.
  */
-public final class DeletedGroupsFile {
+public record DeletedGroupsFile(@Nullable Disk disk, Path file) {
   private static final int RANGE_BYTES = 2 * Integer.BYTES;
-
-  private final @Nullable Disk disk;
-  private final Path file;
-
-  DeletedGroupsFile(@Nullable Disk disk, Path directory) {
-    this.disk = disk;
-    this.file = directory.resolve("deleted-groups");
-  }
 
   /**
    * Returns the ranges of the last {@link #write}.

@@ -292,7 +292,7 @@ public final class NodeDirectory implements Closeable {
 
   /** Returns the file with the ids of the managed groups that the node has forgotten. */
   public DeletedGroupsFile deletedGroups() {
-    return new DeletedGroupsFile(disk, directory);
+    return new DeletedGroupsFile(disk, directory.resolve("deleted-groups"));
   }
 
   /** Stores durably which managed cluster the node has joined. Rule J2. */

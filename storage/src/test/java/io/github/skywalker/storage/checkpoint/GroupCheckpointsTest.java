@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.FileDisk;
+import io.github.skywalker.storage.disk.ReadOnlyDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,8 +70,8 @@ final class GroupCheckpointsTest {
   @Test
   void groupsAndMachinesAreFoundByTheirDirectories() throws Exception {
     Files.createDirectories(data.resolve("groups/other"));
-    assertEquals(Set.of(GROUP), GroupCheckpoints.groups(data));
-    assertEquals(Set.of(), GroupCheckpoints.groups(data.resolve("missing")));
+    assertEquals(Set.of(GROUP), GroupCheckpoints.groups(new ReadOnlyDisk(), data));
+    assertEquals(Set.of(), GroupCheckpoints.groups(new ReadOnlyDisk(), data.resolve("missing")));
     assertEquals(Set.of(1001, 1002), checkpoints.machines(INSTANCE));
   }
 

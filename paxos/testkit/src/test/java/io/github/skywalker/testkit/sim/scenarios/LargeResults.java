@@ -200,8 +200,7 @@ final class LargeResults {
                     OptionalInt.empty(),
                     question,
                     ReadConsistency.LINEARIZABLE,
-                    ClientProcess.TIMEOUT,
-                    () -> {}));
+                    ClientProcess.TIMEOUT));
     for (Host host : hosts) {
       send(
           "host " + host.id(),
