@@ -85,7 +85,6 @@ public final class Applier {
   /** Whether the state will be deleted, so that a failure of the running call does not count. */
   private volatile boolean isDiscarding;
 
-  /** Whether the machines may be loading a checkpoint. */
   private volatile boolean loading;
 
   /** The callers that wait for the value that is being applied; null if there is none. */

@@ -13,7 +13,6 @@ public interface ApplyListener {
    * Called for each entry with a waiting caller, after the value that contains the entry was
    * executed. {@link #applied} is called after the last entry of the value.
    *
-   * @param verdict the verdict on the entry
    * @param output the output of the machine; null if no machine has executed the entry, and a
    *     {@link FirstResult} if it belongs to a request that is not executed again. A large array is
    *     replaced by {@code HeldBytes}, which are valid until {@link #applied} has returned.

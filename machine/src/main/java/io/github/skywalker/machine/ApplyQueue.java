@@ -68,7 +68,6 @@ public final class ApplyQueue {
    *
    * @param time the time of the group after the value: {@link BuiltInState#time}
    * @param verdicts the result of {@link BuiltInState#execute} for the value
-   * @param callers the callers that wait for the entries
    */
   @NotInlined
   public synchronized void add(

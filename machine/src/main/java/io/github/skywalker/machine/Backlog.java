@@ -58,7 +58,6 @@ final class Backlog {
     this.replayedUpTo = replayedUpTo;
   }
 
-  /** Adds the next chosen instance. */
   void addInstance(long instance, int valueBytes, Waiting entries) {
     Invariant.check(instance == upTo + 1, "Instance %d cannot follow instance %d", instance, upTo);
     upTo = instance;
@@ -73,7 +72,6 @@ final class Backlog {
     return instance > replayedUpTo;
   }
 
-  /** Subtracts the bytes of a value that was applied. */
   void applied(int valueBytes) {
     bytes -= valueBytes;
   }
@@ -117,7 +115,6 @@ final class Backlog {
     return first == null || first.after >= next ? null : first.run;
   }
 
-  /** Removes the result of {@link #peekTask}. */
   void removeTask() {
     tasks.remove();
   }
@@ -132,7 +129,6 @@ final class Backlog {
     return Objects.requireNonNullElse(waiting.remove(instance), Waiting.NONE);
   }
 
-  /** Sets the instance up to which the log can be read. */
   void setReadableUpTo(long instance) {
     readableUpTo = Math.max(readableUpTo, instance);
   }

@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param epoch the version of the membership that the proposer had executed
  * @param round the number of the attempt to lead; higher for each new attempt
- * @param node the id of the proposer
- * @param boot the boot count of the proposer
  */
 public record Ballot(long epoch, long round, int node, int boot) implements Comparable<Ballot> {
 
@@ -78,12 +76,10 @@ public record Ballot(long epoch, long round, int node, int boot) implements Comp
     return ((Long.hashCode(epoch) * 31 + Long.hashCode(round)) * 31 + node) * 31 + boot;
   }
 
-  /** Returns whether this ballot is higher than another. */
   public boolean above(Ballot other) {
     return compareTo(other) > 0;
   }
 
-  /** Returns whether this is {@link #ZERO}. */
   public boolean isZero() {
     return node == 0;
   }

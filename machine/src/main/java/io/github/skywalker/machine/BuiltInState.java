@@ -171,7 +171,6 @@ public final class BuiltInState {
     return tokenBase;
   }
 
-  /** Returns the founding membership of the group. */
   public Membership founding() {
     return founding;
   }

@@ -5,7 +5,6 @@ import io.github.skywalker.api.ProposeCallback;
 /**
  * The user on this node who waits for the result of one proposal.
  *
- * @param callback receives the result
  * @param submittedNanos when the proposal was made
  * @param bytes the size with which the proposal counts towards the bounds
  * @param hasRequestId whether the proposal has a request id: Rule E8

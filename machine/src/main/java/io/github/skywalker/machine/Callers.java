@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Callers {
 
-  /** No caller waits. */
   public static final Callers NONE = new Callers(new Caller[0]);
 
   private final @Nullable Caller[] waiting;
@@ -31,7 +30,6 @@ public final class Callers {
     return new Callers(new @Nullable Caller[entries]);
   }
 
-  /** Sets the caller of the entry at this index. */
   public void put(int entry, Caller caller) {
     waiting[entry] = caller;
   }

@@ -81,7 +81,6 @@ public final class Capture implements AutoCloseable {
     return feed;
   }
 
-  /** Returns the snapshot of each machine, by machine id. */
   public Map<Integer, Checkpoint.Snapshot> snapshots() {
     return snapshots;
   }

@@ -32,7 +32,6 @@ public final class Captures {
     /** Called with the captured state, which the receiver must close. */
     void captured(Capture capture);
 
-    /** Called if the state could not be captured. */
     void failed(Throwable why);
   }
 

@@ -33,7 +33,6 @@ public interface CheckpointSource {
   /** Records on disk that the machines begin to load the checkpoint. */
   void begin() throws IOException;
 
-  /** Returns the directory with the files of a machine. */
   Path directoryOf(int machine) throws IOException;
 
   /** Records on disk that all machines have loaded the checkpoint. */

@@ -145,7 +145,6 @@ public final class CommandPipeline {
     return versions.typeConflict;
   }
 
-  /** Returns the number of open sessions. */
   public int sessions() {
     return sessions.size();
   }
@@ -172,7 +171,6 @@ public final class CommandPipeline {
    * Wakes the machines that are due, and executes the entries of one value.
    *
    * @param timestamp the {@link Timestamp} of the group; 0 if it has none
-   * @param verdicts the verdict for each entry
    * @param skips the commands that are not executed
    * @param large takes the large outputs, which the result then has as {@link HeldBytes}
    * @return the output for each entry; null if no machine has executed it, and a {@link

@@ -28,7 +28,6 @@ record Commands(List<Entry> headers, List<Verdict> verdicts, List<Span> spans, i
   /** The commands of one entry of a session: from the index {@code first} to below {@code end}. */
   record Span(SessionStep step, boolean isRun, int first, int end) {}
 
-  /** Returns the commands in the entries of a value. */
   @NotInlined
   static Commands of(List<Entry> chosen, List<Verdict> judged) {
     if (!hasSessions(chosen)) {
@@ -70,7 +69,6 @@ record Commands(List<Entry> headers, List<Verdict> verdicts, List<Span> spans, i
     return isOfRun(index) ? offsets[index] : headers.get(index).offset();
   }
 
-  /** Returns the size of the payload of a command. */
   int lengthOf(int index) {
     Entry header = headers.get(index);
     return isOfRun(index) ? RunEntry.lengthAt(header, offsets[index]) : header.length();

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * One proposal of a user, as it is sent and stored.
  *
  * @param node the origin: the id of the node that proposed the entry
- * @param boot the boot count of the origin
  * @param sequence the sequence number. The entries of one origin and boot count have the numbers 1,
  *     2, 3, … without a gap.
  * @param machine the id of the state machine, {@link #TOMBSTONE}, {@link #TIME_RESET}, {@link
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  *     none
  * @param bytes the array with the payload; may be shared, and is never changed
  * @param offset the index of the payload's first byte in {@code bytes}
- * @param length the length of the payload in bytes
  * @param request the id of the client's request; null if it has none (Rule E8)
  */
 public record Entry(
@@ -98,7 +96,6 @@ public record Entry(
     return machine == SESSION || machine == RUN;
   }
 
-  /** Returns whether this entry is a tombstone. */
   public boolean isTombstone() {
     return machine == TOMBSTONE;
   }

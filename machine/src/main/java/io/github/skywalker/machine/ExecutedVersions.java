@@ -40,7 +40,6 @@ final class ExecutedVersions {
     return stored == null ? "" : stored.text();
   }
 
-  /** Returns the versions after a value. */
   MachineVersions after(List<Entry> entries, List<Verdict> verdicts) {
     MachineVersions next = reached;
     for (int i = 0; i < entries.size(); i++) {

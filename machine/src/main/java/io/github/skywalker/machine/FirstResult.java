@@ -17,7 +17,6 @@ public sealed interface FirstResult {
   /**
    * An earlier attempt was executed.
    *
-   * @param instance the instance in which the request was executed
    * @param output the output of that execution: an array, or {@code HeldBytes} in place of a large
    *     one
    * @param isOutputKnown whether the output was kept

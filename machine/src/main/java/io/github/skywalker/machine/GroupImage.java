@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * The replicated state of a group after one instance. Each checkpoint contains it.
  *
  * @param instance the last executed instance
- * @param founding the founding membership of the group
  * @param membership the membership after the instance
  * @param master the last executed mastership; null if there was none
  * @param masterBallot the ballot of that mastership; {@link Ballot#ZERO} if there was none
@@ -45,13 +44,11 @@ public record GroupImage(
 
   private static final byte FORMAT = 1;
 
-  /** The format of a state with a time. */
   private static final byte FORMAT_WITH_TIME = 2;
 
   /** The format of a state in which a machine has a version or a description. */
   private static final byte FORMAT_WITH_VERSIONS = 3;
 
-  /** The format of a state with a base for tokens. */
   private static final byte FORMAT_WITH_BASE = 4;
 
   /** Like {@link #FORMAT_WITH_BASE}, for a group without a feed. */

@@ -184,7 +184,6 @@ public final class MachineCalls {
     return outputs;
   }
 
-  /** Describes an exception of a machine in a call that has no command. */
   MachineFailedException failure(int machine, long instance, Throwable thrown) {
     calledMachine = machine;
     return new MachineFailedException(describe(instance, thrown), 0, 0);

@@ -75,7 +75,6 @@ final class MachineFailedException extends ExecutionFailedException {
     return this;
   }
 
-  /** Returns the failure, with its commands from the value. */
   MachineFailure failure(Commands all) {
     List<Command> found = new ArrayList<>();
     int number = 0;

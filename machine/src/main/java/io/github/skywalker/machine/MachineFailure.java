@@ -37,7 +37,6 @@ public record MachineFailure(
    */
   public record First(boolean isUndone, boolean canRenew, OptionalLong proposedNanos) {}
 
-  /** Creates a failure at which the replica waits for an operator. */
   public MachineFailure(
       int group,
       long instance,
@@ -78,7 +77,6 @@ public record MachineFailure(
     return thrown == null ? Optional.empty() : ExceptionText.lackedResource(thrown);
   }
 
-  /** Returns the numbers of the commands. */
   public List<Integer> numbers() {
     return commands.stream().map(Command::number).toList();
   }

@@ -205,7 +205,6 @@ public final class MachineFeed {
         null);
   }
 
-  /** Begins a value. */
   void begin(long value, long millis, ExecutedVersions versions, Marks marks)
       throws ExecutionFailedException {
     if (machine != null && !contains(value)) {
@@ -217,7 +216,6 @@ public final class MachineFeed {
     }
   }
 
-  /** Returns the effects for a call of a machine. */
   Effects effectsOf(int called) {
     if (called != id) {
       return ABSENT;

@@ -41,7 +41,6 @@ public interface MachineSource {
     return null;
   }
 
-  /** Returns the supplier of a machine, if it has one. */
   default Optional<MachineSupplier> supplierOf(int machine) {
     return Optional.empty();
   }

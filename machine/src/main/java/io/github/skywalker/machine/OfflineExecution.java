@@ -36,7 +36,6 @@ public final class OfflineExecution {
     }
   }
 
-  /** Sets the commands that are not executed. */
   public void skip(Skips known) {
     skips = known;
   }

@@ -14,12 +14,7 @@ import java.util.TreeMap;
  */
 public final class OriginTable {
 
-  /**
-   * The last executed entry of one origin.
-   *
-   * @param boot the boot count of the origin
-   * @param sequence the sequence number of the entry
-   */
+  /** The last executed entry of one origin. */
   public record Row(int boot, long sequence) {
     /** No entry of this origin was executed yet. */
     public static final Row NONE = new Row(0, 0);
@@ -94,7 +89,6 @@ public final class OriginTable {
     others.forEach((node, row) -> put(find(node), node, row.boot, row.sequence));
   }
 
-  /** Returns a copy of all rows, by node id. */
   public SortedMap<Integer, Row> rows() {
     SortedMap<Integer, Row> all = new TreeMap<>();
     for (int at = 0; at < rows.length; at += ROW_LONGS) {

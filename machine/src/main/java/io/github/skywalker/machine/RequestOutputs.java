@@ -19,13 +19,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: any.
  */
 final class RequestOutputs {
-  /** The largest output that counts as small. */
   static final int SMALL_OUTPUT_BYTES = HeldBytes.MAX_PLAIN_BYTES;
 
   /** The most memory for all small outputs. One group alone never reaches it. */
   static final int MAX_SMALL_BYTES = 32 << 20;
 
-  /** The most memory for all large outputs. */
   static final int MAX_LARGE_BYTES = 16 << 20;
 
   /** The ticket of an output that was not kept. */

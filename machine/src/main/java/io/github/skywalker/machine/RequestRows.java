@@ -198,12 +198,10 @@ final class RequestRows implements Iterable<RequestRows.Row> {
     return at < 0 ? null : remove(index, at);
   }
 
-  /** Removes the {@link #first} row, and returns it. */
   Row removeFirst() {
     return remove(0, 0);
   }
 
-  /** Removes the {@link #last} row, and returns it. */
   Row removeLast() {
     return remove(leaves.size() - 1, leaves.getLast().count - 1);
   }

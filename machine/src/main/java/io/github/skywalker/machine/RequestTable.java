@@ -271,7 +271,6 @@ final class RequestTable {
     return !some.isEmpty() && some.first().request().millis() < time - RETENTION_MILLIS;
   }
 
-  /** Returns the ticket of an output. */
   private long keep(byte @Nullable [] output, boolean isKnown) {
     long withoutBytes = isKnown ? RequestOutputs.NULL : RequestOutputs.UNKNOWN;
     return output == null ? withoutBytes : outputs.keep(output);

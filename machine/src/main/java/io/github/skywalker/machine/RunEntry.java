@@ -43,7 +43,6 @@ public final class RunEntry {
     return payload;
   }
 
-  /** Returns the number of values in a run. */
   static int count(Entry run) {
     int count = 0;
     for (int at = endOf(run, run.offset() + SessionStep.BYTES); at >= 0; at = endOf(run, at)) {

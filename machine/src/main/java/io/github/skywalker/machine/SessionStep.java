@@ -42,7 +42,6 @@ public record SessionStep(long session, long sequence, long answeredUpTo, int ma
     return new SessionStep(in.getLong(), in.getLong(), in.getLong(), in.getInt());
   }
 
-  /** Returns the machine in the header of an entry. */
   static int machineOf(Entry entry) {
     return entry.length() < BYTES
         ? INVALID.machine

@@ -125,7 +125,6 @@ final class SessionTable {
       this.due = skipped == null ? commands : commands.without(skipped);
     }
 
-    /** Returns the owner of the session of the command at an index. */
     long ownerOf(int command) {
       for (int low = 0, high = decisions.length - 1; low <= high; ) {
         Decision middle = decisions[(low + high) >>> 1];
@@ -379,7 +378,6 @@ final class SessionTable {
     return bytes.toByteArray();
   }
 
-  /** Replaces the content by that of a checkpoint. */
   void restore(byte[] encoded) throws IOException {
     sessions.endAll();
     opened = 0;

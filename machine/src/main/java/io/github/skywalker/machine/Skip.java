@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
  * The decision that no machine executes a command. It is the payload of an entry for {@link
  * Entry#SKIP}. Rule K3.
  *
- * @param instance the instance of the command
  * @param command the number of the command, from 1 up, among the entries of its instance that have
  *     the verdict {@link BuiltInState.Verdict#EXECUTE}. Each value of a {@link RunEntry} counts. A
  *     restore keeps exactly these entries.

@@ -14,7 +14,6 @@ import java.util.List;
 public record Skips(List<Skip> all) {
   private static final BitSet NO_INDEXES = new BitSet(0);
 
-  /** No command is skipped. */
   public static final Skips NONE = new Skips(List.of());
 
   /** Copies the list, in the order of the instances. */
@@ -22,7 +21,6 @@ public record Skips(List<Skip> all) {
     all = all.stream().sorted(Comparator.comparingLong(Skip::instance)).toList();
   }
 
-  /** Returns the decisions in a value. */
   public static Skips in(Value value, List<Verdict> verdicts) {
     Skips found = NONE;
     List<Entry> entries = value.entries();
@@ -55,7 +53,6 @@ public record Skips(List<Skip> all) {
     return bytes.array();
   }
 
-  /** Returns these decisions and a further one. */
   public Skips with(Skip skip) {
     if (all.contains(skip)) {
       return this;
@@ -76,7 +73,6 @@ public record Skips(List<Skip> all) {
     return all.size() <= most ? this : new Skips(all.subList(all.size() - most, all.size()));
   }
 
-  /** Whether there is no decision. */
   public boolean isEmpty() {
     return all.isEmpty();
   }

@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateMachines {
 
-  /** One machine. */
   private static final class Slot {
     volatile StateMachine machine;
     final int id;
@@ -117,7 +116,6 @@ public final class StateMachines {
     return Arrays.stream(slots).map(slot -> slot.id).toList();
   }
 
-  /** Returns the machines in the order of their ids. */
   List<StateMachine> all() {
     return Arrays.stream(slots).map(slot -> slot.machine).toList();
   }
@@ -127,7 +125,6 @@ public final class StateMachines {
     return inOrderOfOptions;
   }
 
-  /** Returns the present machine with an id. */
   public StateMachine get(int id) {
     return requireNonNull(slotOf(id)).machine;
   }
@@ -212,7 +209,6 @@ public final class StateMachines {
     }
   }
 
-  /** Returns whether all machines support checkpoints. */
   public boolean hasCheckpoints() {
     return all().stream().allMatch(machine -> machine.checkpoint().isPresent());
   }
@@ -353,7 +349,6 @@ public final class StateMachines {
         .orElseThrow(() -> new IOException(name + " does not support checkpoints"));
   }
 
-  /** Returns whether a machine has thrown while it loaded a checkpoint. */
   public boolean hasFailedToLoad() {
     return hasFailedToLoad;
   }

@@ -28,7 +28,6 @@ public final class StoredResults {
   /** The most memory for the other results. */
   static final int MAX_SMALL_BYTES = 8 << 20;
 
-  /** The largest output of a small result. */
   private static final int SMALL_OUTPUT_BYTES = 1 << 10;
 
   /** The approximate memory of a result without its output. */

@@ -66,7 +66,6 @@ final class ThrownCommands {
     newest.add(new Thrown(instance, index, problem));
   }
 
-  /** Returns the result of a skipped command, with its exception if that is known. */
   FirstResult resultOf(long instance, int index) {
     return newest.stream()
         .filter(each -> each.instance == instance && each.index == index)

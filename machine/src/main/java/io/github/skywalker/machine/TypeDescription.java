@@ -37,12 +37,10 @@ public record TypeDescription(String compressed) {
     return new TypeDescription(new String(compressed, ISO_8859_1).intern());
   }
 
-  /** Returns the compressed text. */
   public byte[] bytes() {
     return compressed.getBytes(ISO_8859_1);
   }
 
-  /** Returns the text. */
   public String text() throws IOException {
     try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes()))) {
       return new String(in.readNBytes(MAX_TEXT_BYTES), UTF_8);

@@ -16,7 +16,6 @@ public final class UnappliedBudget {
   private final long maxBytes;
   private final AtomicLong freeBytes;
 
-  /** Creates a budget of which nothing is used. */
   public UnappliedBudget(long maxBytes) {
     this.maxBytes = maxBytes;
     this.freeBytes = new AtomicLong(maxBytes);

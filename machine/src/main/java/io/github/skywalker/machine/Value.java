@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Value {
 
-  /** The kinds of values. */
   public enum Kind {
     /** No content. Fills an instance for which no acceptor has reported a value in Phase 1. */
     NOOP(0),
@@ -51,7 +50,6 @@ public final class Value {
   /**
    * The master entry, which makes a node master when it is executed.
    *
-   * @param node the id of the node
    * @param leaseNanos the configured duration of its lease in nanoseconds; recorded for information
    *     only
    * @param ballot the ballot in which the node is prepared
@@ -171,7 +169,6 @@ public final class Value {
     return ValueCodec.withoutContent(bytes);
   }
 
-  /** Compares the bytes. */
   @Override
   public boolean equals(@Nullable Object other) {
     return this == other || (other instanceof Value that && Arrays.equals(bytes, that.bytes));

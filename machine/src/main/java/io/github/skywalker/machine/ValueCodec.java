@@ -77,7 +77,6 @@ final class ValueCodec {
     return new Value(kindOf(value[1]), value, formatOf(value) == FORMAT ? 0 : get(in), null);
   }
 
-  /** Reads the marks of a valid value. */
   static Marks marksOf(byte[] value) {
     return getMarks(value, new ByteReader(value, 2));
   }

@@ -114,7 +114,6 @@ final class ValueOutputs implements AutoCloseable {
     return hasCallers && output.isOnHeap() ? output.read().clone() : output.read();
   }
 
-  /** Releases all outputs. */
   @Override
   public void close() {
     if (messages != null) {

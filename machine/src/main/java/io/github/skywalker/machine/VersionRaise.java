@@ -13,7 +13,6 @@ public record VersionRaise(long epoch, MachineVersions versions) {
   /** The content of an entry that is too short. No membership has its epoch. */
   private static final VersionRaise INVALID = new VersionRaise(-1, MachineVersions.NONE);
 
-  /** Reads the payload of an entry. */
   public static VersionRaise of(Entry entry) {
     ByteBuffer in = entry.payload();
     return in.remaining() < Long.BYTES
@@ -21,7 +20,6 @@ public record VersionRaise(long epoch, MachineVersions versions) {
         : new VersionRaise(in.getLong(), MachineVersions.decode(in));
   }
 
-  /** Returns the payload of an entry. */
   public byte[] encode() {
     byte[] encoded = versions.encode();
     return ByteBuffer.allocate(Long.BYTES + encoded.length).putLong(epoch).put(encoded).array();

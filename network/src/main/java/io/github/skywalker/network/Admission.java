@@ -31,7 +31,6 @@ public interface Admission {
   record Verdict(
       RefusalKind kind, String reason, long wantedStart, long reportedBatch, int wantedFormat) {
 
-    /** The process is admitted. */
     public static final Verdict ADMITTED = new Verdict(RefusalKind.OTHER_REASON, "", 0, 0);
 
     /** Creates a verdict that asks for no format. */
@@ -48,12 +47,10 @@ public interface Admission {
       return new Verdict(RefusalKind.NEWER_FORMAT_WANTED, reason, 0, 0, format);
     }
 
-    /** Returns a refusal. */
     public static Verdict refused(RefusalKind kind, String reason) {
       return new Verdict(kind, reason, 0, 0);
     }
 
-    /** Whether the process is admitted. */
     public boolean isAdmitted() {
       return reason.isEmpty();
     }
@@ -88,7 +85,6 @@ public interface Admission {
    *
    * @param node the id of the node to which the connection was opened. Without TLS, another program
    *     may have answered.
-   * @param refusal the answer
    */
   default void refusedBy(int node, Hello refusal) {}
 
@@ -121,7 +117,6 @@ public interface Admission {
     return null;
   }
 
-  /** Returns the labels of the peers, for log lines. */
   default Labels labels() {
     return Labels.NONE;
   }

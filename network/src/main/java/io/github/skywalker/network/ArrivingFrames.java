@@ -26,8 +26,6 @@ final class ArrivingFrames {
 
   /**
    * Returns the handler that counts the frames of one connection. Its place is before the decoder.
-   *
-   * @param close closes the connection
    */
   ChannelHandler counterOf(FrameDecoder frames, Runnable close) {
     return new ChannelInboundHandlerAdapter() {

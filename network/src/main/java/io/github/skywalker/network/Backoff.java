@@ -27,7 +27,6 @@ final class Backoff {
     failures = 0;
   }
 
-  /** Returns the pause before the next attempt. */
   long nextNanos() {
     long periods = Math.min(1L << Math.min(failures, Integer.SIZE), MAX_PERIODS);
     failures++;

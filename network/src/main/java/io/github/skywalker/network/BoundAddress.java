@@ -15,7 +15,6 @@ public interface BoundAddress extends Closeable {
    * Starts to serve connections. Can be called once.
    *
    * @param dataId the random id of the node's data directory, 1 to 64 bytes; copied
-   * @param boot the boot count of the node
    * @param admission decides which other nodes may connect
    * @param receiver receives messages and connection events, possibly before this method returns
    * @return the network, which frees the address when it is closed

@@ -109,7 +109,6 @@ final class BulkQueue {
     }
   }
 
-  /** Drops all messages. */
   void clear() {
     waiting.clear();
     marks.clear();

@@ -99,6 +99,8 @@ final class ClientConnections {
   }
 
   void close() {
-    List.copyOf(open).forEach(Channel::close);
+    for (Channel channel : List.copyOf(open)) {
+      var _ = channel.close();
+    }
   }
 }

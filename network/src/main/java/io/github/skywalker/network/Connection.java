@@ -34,7 +34,6 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
   static final String UNEXPECTED_FRAME = "it sent an unexpected frame";
   static final String STALE_BOOT = "its boot count is lower than that of an earlier connection";
 
-  /** The phases of a connection. */
   private enum Phase {
     /** The handshake message of the other end has not arrived yet. */
     GREETING,
@@ -82,7 +81,6 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
    */
   abstract void admitted(Identity peer);
 
-  /** Called to refuse the other end. */
   abstract void refused(Verdict verdict);
 
   /** Refuses the other end with {@link RefusalKind#OTHER_REASON}. */
@@ -96,7 +94,6 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
   /** Called with the reason before the connection is closed because of a failure. */
   void failing(String reason) {}
 
-  /** Called when the connection has ended. */
   abstract void ended();
 
   /**
@@ -149,7 +146,6 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
     fail(RefusalKind.OTHER_REASON, reason);
   }
 
-  /** Refuses the other end with a kind of refusal, and closes the connection. */
   final void fail(RefusalKind kind, String reason) {
     if (phase != Phase.CLOSED) {
       failing(reason);

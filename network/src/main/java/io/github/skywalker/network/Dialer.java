@@ -139,7 +139,6 @@ public final class Dialer implements ClientTransport, AutoCloseable {
     transport.close();
   }
 
-  /** One connection. */
   private final class SocketLine implements Line {
     private final Address node;
     private final Hello hello;

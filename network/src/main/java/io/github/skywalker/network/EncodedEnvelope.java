@@ -11,7 +11,6 @@ import java.util.Arrays;
  * The arrays must not change.
  *
  * @param head holds the first part, from {@code start} to its end
- * @param body the second part
  */
 public record EncodedEnvelope(byte[] head, int start, byte[] body) implements OutgoingMessage {
   @Override
@@ -32,7 +31,6 @@ public record EncodedEnvelope(byte[] head, int start, byte[] body) implements Ou
     return bytes;
   }
 
-  /** Returns the message that the bytes encode. */
   public Envelope parse() {
     try {
       return Envelope.parseFrom(toBytes());

@@ -18,7 +18,6 @@ final class EventLoops {
   /**
    * Creates an event loop. Its thread starts with its first task.
    *
-   * @param threads creates the thread
    * @param pollNanos for how long the loop polls before it waits; ignored with Netty 4.1
    * @param inline the tasks of other loops; never started with Netty 4.1
    */

@@ -59,11 +59,7 @@ public final class FlowControl implements Network, Flow {
 
   private volatile Executor bulkAnswerer = Runnable::run;
 
-  /**
-   * Returns an address whose network has flow control.
-   *
-   * @param loop the network loop
-   */
+  /** Returns an address whose network has flow control. */
   public static BoundAddress over(
       BoundAddress address, RunLoop loop, Clock clock, NodeOptions options) {
     return new BoundAddress() {

@@ -51,7 +51,6 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     this.maxPayloadBytes = newMaxPayloadBytes;
   }
 
-  /** The number of complete frames. */
   long frames() {
     return frames;
   }

@@ -14,12 +14,10 @@ public final class FrameStream {
 
   private FrameStream() {}
 
-  /** Returns a frame that contains one message. */
   public static byte[] frame(Envelope message) {
     return frame(Frame.newBuilder().addMessages(message).build());
   }
 
-  /** Returns a frame with this payload. */
   public static byte[] frame(MessageLite payload) {
     ByteBuf frame = Frames.of(UnpooledByteBufAllocator.DEFAULT, payload);
     byte[] bytes = ByteBufUtil.getBytes(frame);
@@ -27,11 +25,7 @@ public final class FrameStream {
     return bytes;
   }
 
-  /**
-   * Whether a node that receives these bytes closes the connection without accepting any frame.
-   *
-   * @param maxPayloadBytes the maximum payload of a frame
-   */
+  /** Whether a node that receives these bytes closes the connection without accepting any frame. */
   public static boolean isRefused(byte[] bytes, int maxPayloadBytes) {
     EmbeddedChannel channel = new EmbeddedChannel(new FrameDecoder(maxPayloadBytes));
     try {

@@ -66,7 +66,6 @@ final class Frames {
         });
   }
 
-  /** Returns a frame whose payload is a single message. */
   static ByteBuf of(ByteBufAllocator buffers, MessageLite message) {
     return frame(buffers, message.getSerializedSize(), message::writeTo);
   }
@@ -99,7 +98,6 @@ final class Frames {
     }
   }
 
-  /** Returns the checksum of a part of an array. */
   static int checksum(CRC32C crc, byte[] bytes, int offset, int length) {
     crc.reset();
     crc.update(bytes, offset, length);
@@ -114,7 +112,6 @@ final class Frames {
     return header(start.length + rest.length, crc);
   }
 
-  /** Returns the header of a frame with this payload. */
   private static byte[] header(ByteBuffer payload) {
     int length = payload.remaining();
     CRC32C crc = new CRC32C();

@@ -212,7 +212,6 @@ record Handshake(Identity self, String clusterName, Admission admission) {
    * Asks {@link Admission} whether a node is admitted.
    *
    * @param loop the loop that runs {@code verdict}
-   * @param verdict receives the decision
    */
   void admit(Hello hello, Executor loop, Consumer<Verdict> verdict) {
     CompletionStage<Verdict> answer;

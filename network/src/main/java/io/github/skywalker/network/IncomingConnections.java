@@ -109,7 +109,6 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
     }
   }
 
-  /** Closes all incoming connections. */
   void close() {
     List.copyOf(greeting).forEach(IncomingConnection::close);
     List.copyOf(open).forEach(IncomingConnection::close);

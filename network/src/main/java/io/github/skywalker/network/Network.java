@@ -207,7 +207,6 @@ public interface Network extends AutoCloseable {
      * peer are open. From then on, the peer can answer requests.
      *
      * @param peer the peer, with the address that it advertises
-     * @param boot the boot count of the peer
      */
     void connected(Member peer, int boot);
 

@@ -30,7 +30,6 @@ final class Outage {
   private long pauseNanos;
   private long nextWarning;
 
-  /** Called when an attempt to connect has failed. */
   void failed(Member peer, String reason, long now) {
     lastReason = reason;
     if (!isOpen) {

@@ -22,7 +22,6 @@ final class OutgoingConnection extends Connection {
 
   private final Lane lane;
 
-  /** Whether the TCP connection was established. */
   private boolean established;
 
   /** The reason why the connection has failed; null if none is known. */
@@ -132,7 +131,6 @@ final class OutgoingConnection extends Connection {
     }
   }
 
-  /** Called when no connection could be established. */
   private void unreachable(String reason) {
     failing(reason);
     close();

@@ -17,7 +17,6 @@ record Party(int node, String name) {
     return new Party(0, name);
   }
 
-  /** Returns the words for the log. */
   String describe(Labels labels) {
     return node == 0 ? name : "node " + labels.ofNode(node);
   }

@@ -122,7 +122,6 @@ final class Peer {
     retryNow();
   }
 
-  /** Called when a connection that the node has opened has ended. */
   void remove(IncomingConnection connection) {
     if (connection == bulkIn) {
       bulkIn = null;
@@ -137,7 +136,6 @@ final class Peer {
     return promptIn == null ? 0 : promptIn.receivedBytes();
   }
 
-  /** Closes the connections that the node has opened. */
   void closeIncoming() {
     closeIncoming(any -> true);
   }
@@ -153,7 +151,6 @@ final class Peer {
 
   /* Connections to the node. */
 
-  /** Called when an attempt to connect to an address of the node has failed. */
   void attemptFailed(Link link, OutgoingConnection attempt, String reason) {
     Member address = attempt.address;
     addresses.failed(address, reason);
@@ -180,7 +177,6 @@ final class Peer {
     return outage.reason();
   }
 
-  /** Called when a link to the node is open. */
   void linkOpened(Link link, Member address, Identity node) {
     addresses.succeeded(address);
     addresses.advertise(node.member());
@@ -195,7 +191,6 @@ final class Peer {
     update();
   }
 
-  /** Called when a link to the node is no longer open. */
   void linkClosed(Link link) {
     if (link == prompt) {
       connectedAt = null;
@@ -205,12 +200,10 @@ final class Peer {
     update();
   }
 
-  /** Reports that a message to the node was dropped. */
   void dropped(String reason) {
     reporter.dropped(nodeId, reason);
   }
 
-  /** Closes all connections to and from the node. */
   void close() {
     prompt.close();
     bulk.close();

@@ -166,12 +166,10 @@ final class PeerAddresses {
     }
   }
 
-  /** Called when an attempt begins. */
   void tried(Member address) {
     attempts.put(address, ++lastAttempt);
   }
 
-  /** Called when an attempt has succeeded. */
   void succeeded(Member address) {
     lastWorking = address;
     working.add(address);
@@ -179,7 +177,6 @@ final class PeerAddresses {
     failures.clear();
   }
 
-  /** Called when an attempt has failed. */
   void failed(Member address, String reason) {
     working.remove(address);
     failures.put(address, reason);

@@ -43,7 +43,6 @@ final class Peers {
     return peers.values().stream().mapToLong(Peer::longestQueueBytes).max().orElse(0);
   }
 
-  /** Adds a node, or another address of a known node. */
   void know(Member member, AddressSource source) {
     Peer known = peers.get(member.nodeId());
     if (known != null) {

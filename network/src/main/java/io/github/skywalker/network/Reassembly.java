@@ -16,7 +16,6 @@ public final class Reassembly {
   private int boot;
   private long start;
 
-  /** Creates a reassembly for messages of up to {@code maxBytes}. */
   public Reassembly(int maxBytes) {
     this.maxBytes = maxBytes;
   }
@@ -24,7 +23,6 @@ public final class Reassembly {
   /**
    * Adds a fragment.
    *
-   * @param fromBoot the boot count of the peer
    * @return the message that the fragment completes; null if there is none
    * @throws InvalidProtocolBufferException if the message is too large or malformed
    */

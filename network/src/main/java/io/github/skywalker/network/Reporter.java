@@ -41,13 +41,11 @@ final class Reporter {
     this.observer = observer;
   }
 
-  /** Reports a message that was dropped. */
   void dropped(int node, String reason) {
     droppedMessages.increment();
     observer.dropped(node, reason);
   }
 
-  /** Reports that this node refused a peer or its message. */
   void refused(Party peer, String reason) {
     refused(peer, RefusalKind.OTHER_REASON, reason);
   }
@@ -59,7 +57,6 @@ final class Reporter {
     observer.refused(peer.name(), reason);
   }
 
-  /** Returns the number of messages that were dropped. */
   long droppedMessages() {
     return droppedMessages.sum();
   }
@@ -69,7 +66,6 @@ final class Reporter {
     return refusals.sum();
   }
 
-  /** Reports that a peer refused this node. */
   void refusedBy(Party peer, RefusalKind kind, String reason) {
     String words = peer.describe(labels);
     String name = Character.toUpperCase(words.charAt(0)) + words.substring(1);

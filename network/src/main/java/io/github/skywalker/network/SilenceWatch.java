@@ -76,7 +76,6 @@ final class SilenceWatch {
     }
   }
 
-  /** Called when the peer has answered a heartbeat or a ping. */
   void answered() {
     unansweredTicks = 0;
     isLogged = false;

@@ -51,7 +51,6 @@ final class StallDetector extends ChannelDuplexHandler {
     this.stalled = stalled;
   }
 
-  /** Watches the sending of frames until the channel is closed. */
   static void watchSending(Channel channel, int stallMillis, Runnable stalled) {
     new StallDetector(channel, () -> sending(channel), stallMillis, stalled).begin();
   }

@@ -154,7 +154,6 @@ final class Tls implements AutoCloseable {
     return tls;
   }
 
-  /** Reads the TLS files of a client. */
   static Tls ofClient(TlsOptions where, String clusterName) throws IOException {
     return new Tls(
         where,

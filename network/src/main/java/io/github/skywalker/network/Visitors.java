@@ -10,7 +10,6 @@ import java.util.List;
  * cluster. Thread: network loop.
  */
 public interface Visitors {
-  /** Returns the card of this node. */
   NodeCard card();
 
   /** Called with the card of a node that visits this one, before {@link #card} answers it. */

@@ -26,8 +26,6 @@ final class AffectedGroups {
   /**
    * Consecutive batches that must have been on disk and cannot be read.
    *
-   * @param first the number of the first batch
-   * @param last the number of the last batch
    * @param where a description of the damage and its position
    */
   record Gap(long first, long last, String where) {

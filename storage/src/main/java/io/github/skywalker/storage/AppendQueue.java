@@ -71,7 +71,6 @@ final class AppendQueue {
     return memory.get();
   }
 
-  /** Returns whether no append waits. */
   boolean isEmpty() {
     return putBack.isEmpty() && queue.isEmpty();
   }
@@ -153,7 +152,6 @@ final class AppendQueue {
     return taken;
   }
 
-  /** Returns the number of records that are taken. */
   int takenRecords() {
     return takenRecords;
   }
@@ -171,7 +169,6 @@ final class AppendQueue {
     clearTaken();
   }
 
-  /** Removes the appends that are taken. */
   void removeTaken() {
     memory.addAndGet(-(takenBytes + (long) taken.size() * APPEND_OVERHEAD_BYTES));
     clearTaken();

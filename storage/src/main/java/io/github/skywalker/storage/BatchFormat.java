@@ -62,12 +62,9 @@ final class BatchFormat {
   /**
    * The header of a batch. Its checksum was verified.
    *
-   * @param number the number of the batch
    * @param base the base of its segment
    * @param oldest the number of the oldest batch that was needed
    * @param offset the offset of the batch in its file
-   * @param groupBytes the length of the groups block
-   * @param recordBytes the length of the records
    * @param recordsHash the hash of the checksums of the records
    */
   record Header(
@@ -96,7 +93,6 @@ final class BatchFormat {
       return align(recordsEnd());
     }
 
-    /** Returns the groups with a record in this batch. */
     int[] groups(SegmentContent file) throws IOException {
       return GroupSet.decode(ByteBuffer.wrap(file.bytes(groupsAt(), groupBytes)));
     }
@@ -286,12 +282,10 @@ final class BatchFormat {
     return (int) crc.getValue();
   }
 
-  /** Returns the head of a record in an intact batch. */
   static byte[] head(SegmentContent file, int offset) throws IOException {
     return file.bytes(offset + RECORD_HEADER_BYTES, file.getInt(offset + 4) & MAX_HEAD_BYTES);
   }
 
-  /** Returns the body of a record in an intact batch. */
   static byte[] body(SegmentContent file, int offset) throws IOException {
     int headBytes = file.getInt(offset + 4) & MAX_HEAD_BYTES;
     return file.bytes(offset + RECORD_HEADER_BYTES + headBytes, file.getInt(offset + 8));

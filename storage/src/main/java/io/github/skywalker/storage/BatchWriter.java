@@ -72,11 +72,8 @@ final class BatchWriter {
   /**
    * Writes a batch, and sets the offsets of its records.
    *
-   * @param file the file of the segment
    * @param capacity the size of the file, which never grows
    * @param offset the offset in the file where the batch begins
-   * @param batch the records
-   * @param number the number of the batch
    * @param base the base of its segment
    * @param oldest the number of the oldest batch that is needed
    * @param groups the groups with a record in the batch

@@ -50,7 +50,6 @@ final class GroupSet {
     return all;
   }
 
-  /** Returns whether a set contains a group. */
   @SuppressWarnings("ReferenceEquality") // The identity is meant.
   static boolean contains(int[] groups, int group) {
     return groups == EVERY || Arrays.binarySearch(groups, group) >= 0;

@@ -44,8 +44,6 @@ final class HighWaterMark {
   /**
    * A batch that was synced.
    *
-   * @param batch the number of the batch
-   * @param empty whether it had no records
    * @param last the last segment, if this batch was the last one when the log was closed; else null
    */
   record SyncedBatch(long batch, boolean empty, @Nullable LastSegment last) {
@@ -64,7 +62,6 @@ final class HighWaterMark {
   /**
    * The segment at the end of a closed log.
    *
-   * @param first the number of its first batch
    * @param groups the groups with a record in it
    */
   record LastSegment(long first, int[] groups) {}

@@ -146,7 +146,6 @@ public final class Journal implements LogStore {
    * Opens the log, or creates a new one. Reads the whole log. Every batch that was found is on disk
    * when this method returns.
    *
-   * @param disk the file system
    * @param directory the directory of the log; no other log may use it. Created if it does not
    *     exist.
    * @param dataId the id of the data directory. A log with another id is refused.

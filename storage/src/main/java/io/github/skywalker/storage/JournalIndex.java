@@ -56,7 +56,6 @@ final class JournalIndex {
     this.segmentPositions = segmentPositions;
   }
 
-  /** Removes all entries. */
   synchronized void clear() {
     groups.clear();
     added.clear();
@@ -251,7 +250,6 @@ final class JournalIndex {
     return sealed;
   }
 
-  /** Removes the oldest segment. */
   synchronized void retireOldest() {
     Invariant.check(
         neededBytes(sealed[0]) == sumOfGroups(sealed[0]),

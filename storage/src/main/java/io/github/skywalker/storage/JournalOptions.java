@@ -18,7 +18,6 @@ public record JournalOptions(
     boolean mustExist,
     OwnershipCheck ownership) {
 
-  /** The minimum size of a segment in bytes. */
   public static final int MIN_SEGMENT_BYTES = 4 << 10;
 
   /** Creates options for a log of any size, in a directory that no other process can access. */
@@ -26,7 +25,6 @@ public record JournalOptions(
     this(segmentBytes, reserveBytes, Long.MAX_VALUE, mustExist, () -> {});
   }
 
-  /** Checks the parameters. */
   public JournalOptions {
     if (segmentBytes < MIN_SEGMENT_BYTES || segmentBytes % BatchFormat.ALIGNMENT != 0) {
       throw new IllegalArgumentException(

@@ -80,7 +80,6 @@ final class LogDamage {
     return true;
   }
 
-  /** Returns whether there is no damage. */
   boolean isEmpty() {
     return known.isEmpty() && ofEveryGroup == null;
   }

@@ -9,7 +9,6 @@ package io.github.skywalker.storage;
  * writes the log.
  *
  * @param group the id of the group, from 0 up
- * @param kind the effect of the record
  * @param instance the instance; see each {@link Kind}
  * @param head a small part that belongs to this record alone; must not change afterwards
  * @param body a large part, such as a value, that other records may share; must not change
@@ -21,10 +20,8 @@ package io.github.skywalker.storage;
 public record LogRecord(
     int group, Kind kind, long instance, byte[] head, byte[] body, long bytes, int checksum) {
 
-  /** An empty array. */
   public static final byte[] EMPTY = new byte[0];
 
-  /** The effect of a record. */
   public enum Kind {
     /** The state of the group. Replaces the previous state. The instance is 0. */
     STATE,

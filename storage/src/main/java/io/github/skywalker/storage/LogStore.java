@@ -240,17 +240,11 @@ public interface LogStore extends Closeable {
    */
   void readDamagedGroup(int group, DamagedGroupVisitor visitor) throws IOException;
 
-  /** Receives the remaining records of a damaged group. */
   interface DamagedGroupVisitor {
 
-    /** Receives a readable record. */
     void record(LogRecord record) throws IOException;
 
-    /**
-     * Reports that records are missing at this position.
-     *
-     * @param lastBatch the number of the last lost batch
-     */
+    /** Reports that records are missing at this position. */
     void lost(long lastBatch);
   }
 

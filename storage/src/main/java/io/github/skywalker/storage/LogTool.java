@@ -32,7 +32,6 @@ public final class LogTool {
   /** The exit status if no damage was found. */
   public static final int INTACT = 0;
 
-  /** The exit status if something is damaged. */
   public static final int DAMAGED = 1;
 
   /**

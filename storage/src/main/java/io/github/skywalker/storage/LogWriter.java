@@ -66,7 +66,6 @@ public final class LogWriter {
     /**
      * Called when a batch is on disk, after the completions of its appends.
      *
-     * @param records the number of records
      * @param bytes the total size of the records' heads and bodies
      * @param nanos the time for writing and syncing, in nanoseconds
      */
@@ -125,7 +124,6 @@ public final class LogWriter {
    *
    * @param store the log. Only this writer may write to it, and this writer closes it.
    * @param loop writes and syncs the log. The caller must close it after this writer.
-   * @param clock the clock of the loop
    * @param observer receives information about each sync
    * @param maxBatchBytes the maximum size of a batch in bytes. A larger append is a batch of its
    *     own.

@@ -94,7 +94,6 @@ public final class MemoryLogStore implements LogStore {
   @Override
   public void close() {}
 
-  /** The records of one group. */
   private static final class GroupRecords {
     private final TreeMap<Long, LogRecord> values = new TreeMap<>();
     private @Nullable LogRecord state;

@@ -86,7 +86,6 @@ public final class OfflineLog implements Closeable {
     return NodeMeta.decode(bytes, file);
   }
 
-  /** Returns the data directory. */
   public Path directory() {
     return directory;
   }
@@ -95,7 +94,6 @@ public final class OfflineLog implements Closeable {
     return directory.resolve(NodeDirectory.LOG);
   }
 
-  /** Returns the facts about the node and its peers. */
   public NodeMeta meta() {
     return meta;
   }

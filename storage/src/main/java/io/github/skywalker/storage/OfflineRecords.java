@@ -22,7 +22,6 @@ public record OfflineRecords(JournalIndex index, LogRecovery recovery) {
     return recovery.damage;
   }
 
-  /** Returns the number of the newest batch. */
   public long newestBatch() {
     return recovery.nextBatch - 1;
   }

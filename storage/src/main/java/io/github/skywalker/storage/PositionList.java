@@ -86,7 +86,6 @@ final class PositionList {
     }
   }
 
-  /** Returns the total size of the records in bytes. */
   long bytes() {
     long sum = 0;
     for (int i = 0; i < count; i++) {
@@ -95,7 +94,6 @@ final class PositionList {
     return sum;
   }
 
-  /** Releases unused memory. */
   void trim() {
     if (rows.length > 2 * count) {
       rows = Arrays.copyOf(rows, 2 * Math.max(1, count));

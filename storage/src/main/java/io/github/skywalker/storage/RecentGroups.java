@@ -30,8 +30,6 @@ final class RecentGroups {
   /**
    * The groups of consecutive batches.
    *
-   * @param first the number of the first batch
-   * @param last the number of the last batch
    * @param groups the groups with a record in any of these batches
    * @param begin the position of the first batch, in bytes since the beginning of the whole log
    * @param bytes the total size of the batches in bytes
@@ -59,7 +57,6 @@ final class RecentGroups {
     }
   }
 
-  /** Adds a batch. */
   @NotInlined
   void add(Range range) {
     recent.addLast(range);

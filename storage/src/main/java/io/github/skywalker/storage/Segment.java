@@ -17,8 +17,6 @@ final class Segment {
   /**
    * A summary of the values of one group in a sealed segment.
    *
-   * @param group the id of the group
-   * @param first the lowest instance
    * @param last the highest instance; 0 if there is no value
    * @param bytes the total size of the records
    */
@@ -62,7 +60,6 @@ final class Segment {
     this.base = base;
   }
 
-  /** Returns the number of the last batch. */
   long lastBatch() {
     return lastBatch;
   }

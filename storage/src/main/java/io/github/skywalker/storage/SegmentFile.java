@@ -142,7 +142,6 @@ final class SegmentFile implements Disk.DiskFile {
     throw new UnsupportedOperationException("The length of a segment file cannot change");
   }
 
-  /** Returns the length in bytes. */
   int capacity() {
     return capacity;
   }
@@ -201,7 +200,6 @@ final class SegmentFile implements Disk.DiskFile {
    * Writes zeros after a batch if this part of the file has no blocks. The sync of the batch then
    * also records these blocks, so that the syncs of the following batches are faster.
    *
-   * @param from the offset of the batch
    * @param end the offset after the batch
    */
   void fillAhead(int from, int end) throws IOException {
@@ -215,7 +213,6 @@ final class SegmentFile implements Disk.DiskFile {
     recentBatchBytes += (end - from - recentBatchBytes) / 8;
   }
 
-  /** Returns the segment files among these names in a directory. */
   static List<SegmentFile> find(Path directory, List<String> names, OpenFiles files)
       throws IOException {
     List<SegmentFile> found = new ArrayList<>();
@@ -227,12 +224,10 @@ final class SegmentFile implements Disk.DiskFile {
     return found;
   }
 
-  /** Returns whether this is the name of a segment file. */
   static boolean isSegment(String name) {
     return name.endsWith(SUFFIX);
   }
 
-  /** Returns the exception for a log directory whose segment files are missing. */
   static DamagedException missing(Path directory) {
     return new DamagedException(
         "The segment files of the log in "

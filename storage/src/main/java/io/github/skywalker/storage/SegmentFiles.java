@@ -24,7 +24,6 @@ import org.slf4j.LoggerFactory;
  */
 final class SegmentFiles {
 
-  /** The minimum number of free files that are kept. */
   private static final int MIN_FREE = 2;
 
   /**
@@ -88,7 +87,6 @@ final class SegmentFiles {
 
   private boolean isTakenForCleaning;
 
-  /** The total length of all files. */
   private long totalBytes;
 
   private long nextName;
@@ -186,7 +184,6 @@ final class SegmentFiles {
   /**
    * Returns a file for the next segment.
    *
-   * @param minBytes the minimum size of the file
    * @param frees whether the next batch helps to free segments. Then a part of the reserve may be
    *     used, because the log could otherwise not get out of a lack of space.
    * @throws NoSpaceException if no file is free, and a new one would use the reserve

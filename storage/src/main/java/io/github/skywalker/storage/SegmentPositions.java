@@ -91,7 +91,6 @@ final class SegmentPositions {
     }
   }
 
-  /** Removes a segment from the index. */
   void forget(Segment segment) {
     if (failed) {
       return;

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 /** Reads the records of a segment file. */
 final class SegmentReplay {
 
-  /** Receives each record. */
   @FunctionalInterface
   interface Visitor {
     void record(int code, int group, long instance, int offset, int length) throws IOException;

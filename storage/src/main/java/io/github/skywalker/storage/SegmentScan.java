@@ -14,11 +14,8 @@ final class SegmentScan {
   /**
    * Consecutive intact batches without a gap between them.
    *
-   * @param file the file
    * @param base the base of their segment
-   * @param first the number of the first batch
    * @param begin the offset of the first batch
-   * @param last the header of the last batch
    */
   record Run(SegmentFile file, long base, long first, int begin, BatchFormat.Header last) {
 
@@ -37,8 +34,6 @@ final class SegmentScan {
   /**
    * A batch with an intact header and damaged records.
    *
-   * @param file the file
-   * @param header the header
    * @param groups the groups with a record in the batch
    */
   record DamagedBatch(SegmentFile file, BatchFormat.Header header, int[] groups) {}

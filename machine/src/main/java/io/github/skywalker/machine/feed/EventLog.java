@@ -54,7 +54,6 @@ public final class EventLog {
     this.files = files;
   }
 
-  /** Returns the position of an event. */
   public static EventPosition positionOf(StoredEvent event) {
     return EventPosition.newBuilder()
         .setNumber(event.getNumber())
@@ -72,12 +71,10 @@ public final class EventLog {
     return segments.size() > 1 && segments.get(0).isOverdue ? segments.get(1).after : oldest();
   }
 
-  /** Returns the position of the newest event. */
   public synchronized EventPosition newest() {
     return tail.newest();
   }
 
-  /** Returns the size of all events. */
   public synchronized long bytes() {
     return segmentBytes + tail.bytes();
   }
@@ -186,11 +183,7 @@ public final class EventLog {
     }
   }
 
-  /**
-   * Deletes the events that need not be kept.
-   *
-   * @param consumers the positions of the named consumers
-   */
+  /** Deletes the events that need not be kept. */
   void trim(FeedOptions options, long millis, Iterable<EventPosition> consumers) {
     for (EventSegment old = takeOld(options, millis, consumers);
         old != null;

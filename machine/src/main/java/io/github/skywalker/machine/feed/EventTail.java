@@ -52,7 +52,6 @@ final class EventTail {
     return newest;
   }
 
-  /** Returns the sum of the sizes of the events. */
   int bytes() {
     return bytes;
   }
@@ -84,7 +83,6 @@ final class EventTail {
     }
   }
 
-  /** Returns all events. */
   EventBlock block() {
     Decoded objects = decoded.get();
     if (objects == null) {

@@ -98,7 +98,6 @@ public final class FeedStateReader {
     }
   }
 
-  /** Reads a nested message. */
   private interface Nested {
     void read() throws IOException;
   }

@@ -44,7 +44,6 @@ public final class MachineShare {
     var _ = bytes == 0 ? withheld.remove(node) : withheld.put(node, bytes);
   }
 
-  /** Adds the budget of a node. */
   public void add(Object node, CompactionBudget budget) {
     budgets.put(node, budget);
   }

@@ -21,7 +21,6 @@ public interface FeedCalls {
   /** Makes a call. The future fails with a {@code NodeException}. */
   CompletableFuture<FeedAnswer> call(GroupKey group, FeedCall.Builder call);
 
-  /** Returns the calls through a router. */
   static FeedCalls through(RequestRouter<?> router, Duration timeout) {
     return (group, call) ->
         router

@@ -92,7 +92,6 @@ final class GroupCursor {
     return name;
   }
 
-  /** Ends the cursor for good. */
   void stop() {
     isStopped = true;
     cancel();

@@ -7,7 +7,6 @@ import java.util.function.Supplier;
 
 /** Finds the group of a feed. Thread: any. */
 sealed interface GroupFinder {
-  /** A group that is known. */
   record Fixed(GroupKey group) implements GroupFinder {}
 
   /**

@@ -44,7 +44,6 @@ public final class RoutedFeeds implements Feeds {
     this(loop, clock, calls, watches, new SubscriberThreads(clock));
   }
 
-  /** Creates feeds with another default executor of subscribers. */
   public RoutedFeeds(
       RunLoop loop, Clock clock, FeedCalls calls, Watches<?> watches, Executor threads) {
     this.loop = loop;

@@ -13,17 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param group null for all groups of the type
  */
 record Selection(@Nullable GroupFinder group, String type, ByteString prefix, Start start) {
-  /** Whether the subscription follows all groups of the type. */
   boolean isOfType() {
     return group == null;
   }
 
-  /** Whether the subscription follows the shard of one key. */
   boolean isOfKey() {
     return group instanceof GroupFinder.OfKey;
   }
 
-  /** Begins a call for a named consumer. */
   FeedCall.Builder newCall() {
     return group == null ? FeedCall.newBuilder() : group.owning(FeedCall.newBuilder());
   }

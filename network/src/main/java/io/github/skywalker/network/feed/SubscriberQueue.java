@@ -24,7 +24,6 @@ final class SubscriberQueue implements Flow.Subscription {
   /** The approximate memory of an event or a call in addition to its bytes. */
   private static final int OVERHEAD_BYTES = 160;
 
-  /** A call of the subscriber. */
   interface Call {
     void run() throws Exception;
   }

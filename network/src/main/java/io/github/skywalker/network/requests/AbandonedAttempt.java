@@ -45,8 +45,6 @@ final class AbandonedAttempt<T> {
   /**
    * Returns the node that may have the output which a reply lacks; null if the reply is final. The
    * node gets one further attempt for each proposal, and is given up if that brings no reply.
-   *
-   * @param isPresent whether the reply belongs to the present attempt
    */
   @Nullable T nodeWithOutput(T from, SessionReply reply, boolean isPresent) {
     boolean lacksOutput =

@@ -25,7 +25,6 @@ final class Attempts<T> {
 
   private static final long MAX_PAUSE_NANOS = 200_000_000;
 
-  /** The sequence number of a probe. */
   private static final long PROBE_SEQUENCE = -1;
 
   /** The sequence number of a probe that asks another replica for its lag. */

@@ -51,12 +51,10 @@ public record CallRequest(
     return kind == GroupRequest.Kind.QUERY || kind == GroupRequest.Kind.QUERY_MACHINE;
   }
 
-  /** Returns the number of single requests that this one stands for. */
   public int count() {
     return values.size();
   }
 
-  /** Returns one of the single requests. */
   public CallRequest single(int index) {
     List<ByteString> value = List.of(values.get(index));
     return new CallRequest(

@@ -158,7 +158,6 @@ public final class ClientDestinations implements Destinations<Address> {
     return router.close(why);
   }
 
-  /** Closes all connections. */
   public void close() {
     isClosed = true;
     routes.close();

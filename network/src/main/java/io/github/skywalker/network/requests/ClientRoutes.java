@@ -219,7 +219,6 @@ final class ClientRoutes implements ClientTransport {
       }
     }
 
-    /** One direct connection. */
     private final class Dial implements Listener {
       final DirectLine line = new DirectLine(transport, address, this);
       private Hello hello = Hello.getDefaultInstance();
@@ -296,7 +295,6 @@ final class ClientRoutes implements ClientTransport {
       }
     }
 
-    /** The attempt through another node. */
     private final class RelayAttempt implements Listener {
       final Line line;
       private final Address through;

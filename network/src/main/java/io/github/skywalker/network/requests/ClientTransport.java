@@ -21,7 +21,6 @@ public interface ClientTransport {
     void closed(String reason);
   }
 
-  /** One connection. */
   interface Line {
     /** Sends requests. Call it only after {@link Listener#opened}. */
     void send(List<GroupRequest> requests);
@@ -41,6 +40,5 @@ public interface ClientTransport {
   /** Connects as a client. The listener is not called before the method returns. */
   Line connect(Address node, Listener listener);
 
-  /** Closes all connections. */
   void close();
 }

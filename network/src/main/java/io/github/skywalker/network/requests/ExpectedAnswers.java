@@ -18,7 +18,6 @@ final class ExpectedAnswers {
 
   private int expectedBytes;
 
-  /** Notes the size of an answer. */
   void answered(int bytes) {
     expectedBytes = Math.max(bytes, expectedBytes - expectedBytes / DECAY);
   }

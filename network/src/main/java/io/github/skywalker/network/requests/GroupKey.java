@@ -22,7 +22,6 @@ public record GroupKey(int id, String name) {
     return new GroupKey(request.getGroup(), request.getName());
   }
 
-  /** Whether the id counts, and not the name. */
   public boolean hasId() {
     return name.isEmpty();
   }

@@ -38,7 +38,6 @@ public final class HeldOutputs {
     }
   }
 
-  /** Completes the future of a query. */
   public static void complete(CompletableFuture<? super byte[]> future, HeldBytes answer) {
     byte[] bytes;
     try {

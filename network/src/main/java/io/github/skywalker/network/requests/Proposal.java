@@ -119,7 +119,6 @@ final class Proposal implements Runnable {
     }
   }
 
-  /** Passes the result to the callback. */
   @Override
   @SuppressWarnings("ReferenceEquality") // The identity is meant.
   public void run() {

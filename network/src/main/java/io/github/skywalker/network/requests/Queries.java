@@ -220,7 +220,6 @@ final class Queries<T> {
     }
   }
 
-  /** Ends all queries. */
   void fail(Status status, String why) {
     List.copyOf(begun).forEach(run -> run.fail(status, why));
     interrupted.forEach(run -> run.fail(status, why));

@@ -49,7 +49,6 @@ final class Query implements Runnable {
     this.future = future;
   }
 
-  /** Returns the future of the answer, or else one that has failed with a refusal. */
   CompletableFuture<byte[]> futureUnless(@Nullable ProposeResult refusal) {
     return refusal == null
         ? future
@@ -65,7 +64,6 @@ final class Query implements Runnable {
     return kind == first.kind && machine == first.machine && CallRequest.isQuery(kind);
   }
 
-  /** Completes the future. */
   @Override
   public void run() {
     Object found = Objects.requireNonNull(outcome);

@@ -75,7 +75,6 @@ final class QueryRun<T> {
     return unanswered == 0;
   }
 
-  /** Returns the size of the question of a single query. */
   int bytes() {
     return requireNonNull(queries[0]).question.length;
   }

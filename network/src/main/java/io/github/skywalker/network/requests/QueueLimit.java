@@ -53,7 +53,6 @@ public final class QueueLimit {
     this.periodStart = now;
   }
 
-  /** Sets the wait in a short queue. */
   public void setShortNanos(long nanos) {
     shortNanos = nanos;
   }

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates replies. */
 public final class Replies {
-  /** The detail for a request of an unknown kind. */
   public static final String INVALID_KIND =
       "the kind or the sequence number of the request is invalid";
 
@@ -127,7 +126,6 @@ public final class Replies {
     }
   }
 
-  /** Returns the status of a refusal. */
   static Status statusOf(GroupReply refusal) {
     return Stream.of(Status.TOO_LARGE, Status.UNAVAILABLE)
         .filter(status -> status.name().equals(refusal.getStatus()))

@@ -27,7 +27,6 @@ public record Reply(
     return sent != null ? sent : result.message().build();
   }
 
-  /** Returns a reply that has arrived over the network. */
   public static Reply of(GroupReply message) {
     List<byte[]> outputs = new ArrayList<>(message.getOutputCount());
     for (ByteString output : message.getOutputList()) {

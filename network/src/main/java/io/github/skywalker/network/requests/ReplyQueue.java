@@ -64,7 +64,6 @@ public final class ReplyQueue {
   private Phase phase = Phase.FREE;
   private boolean isClosed;
 
-  /** Creates an empty queue. */
   public ReplyQueue(Executor loop, Outlet outlet) {
     this.loop = loop;
     this.outlet = outlet;

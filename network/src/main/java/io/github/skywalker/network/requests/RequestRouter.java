@@ -433,7 +433,6 @@ public final class RequestRouter<T> {
     }
   }
 
-  /** Takes the replies of a node. */
   @NotInlined
   public void received(T from, List<Reply> replies) {
     if (sessionsById.isEmpty() && queries.isEmpty()) {

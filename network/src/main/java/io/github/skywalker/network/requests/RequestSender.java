@@ -125,7 +125,6 @@ public final class RequestSender {
     return calls().clock;
   }
 
-  /** Returns the known numbers of shards. */
   public ShardCounts counts() {
     return held.counts;
   }

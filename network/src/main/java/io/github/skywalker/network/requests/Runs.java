@@ -24,7 +24,6 @@ public final class Runs {
         && (request.getKindValue() == GroupRequest.Kind.PROPOSE_RUN_VALUE || isOfQueries(request));
   }
 
-  /** Whether a request has the kind of a run of queries. */
   public static boolean isOfQueries(GroupRequest request) {
     return request.getKindValue() == GroupRequest.Kind.QUERY_RUN_VALUE;
   }
@@ -37,7 +36,6 @@ public final class Runs {
     return id & -Batches.MAX_ITEMS;
   }
 
-  /** Returns the number of single requests that a request stands for. */
   public static int count(GroupRequest request) {
     return isRun(request) ? request.getValuesCount() : 1;
   }
@@ -78,7 +76,6 @@ public final class Runs {
     return hasLarger(request.getValuesList(), maxValueBytes) ? divide(request) : List.of(request);
   }
 
-  /** Returns whether a value has more bytes than a limit. */
   public static boolean hasLarger(List<ByteString> values, int maxValueBytes) {
     for (int i = 0; i < values.size(); i++) {
       if (values.get(i).size() > maxValueBytes) {

@@ -571,7 +571,6 @@ final class Session<T> {
     enter(Phase.CLOSED, 0);
   }
 
-  /** Ends all proposals. */
   void end(ProposeResult ofNumbered, ProposeResult ofUnsent) {
     close(ofNumbered);
     unnumbered.forEach(each -> each.end(ofUnsent));

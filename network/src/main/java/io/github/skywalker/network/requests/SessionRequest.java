@@ -85,7 +85,6 @@ public record SessionRequest(
         group, 0, session, 1, Long.MAX_VALUE, ProposeOptions.DEFAULT, List.of(), List.of());
   }
 
-  /** Whether this request is an {@link #end}. */
   public boolean isEnd() {
     return answeredUpTo == Long.MAX_VALUE && sequence == 1 && values.isEmpty();
   }
@@ -102,7 +101,6 @@ public record SessionRequest(
         && (how.requiredVersion() == 0 || takesCalls);
   }
 
-  /** Returns the number of single requests that this one stands for. */
   public int count() {
     return Math.max(1, values.size());
   }

@@ -32,7 +32,6 @@ final class SessionWindow {
 
   private int usedBefore;
 
-  /** Begins a new session. */
   void open() {
     size = INITIAL;
     halvedUpTo = 0;

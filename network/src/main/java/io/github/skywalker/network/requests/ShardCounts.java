@@ -62,7 +62,6 @@ public final class ShardCounts {
         .toList();
   }
 
-  /** Notes the number of shards. */
   public void learn(String name, int count) {
     var _ = routesFor(name, count);
   }

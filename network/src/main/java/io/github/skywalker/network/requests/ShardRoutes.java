@@ -16,7 +16,6 @@ final class ShardRoutes {
   /** In place of a number of proposals: the shard takes no further ones. */
   private static final int CLOSED = -1;
 
-  /** One shard. */
   final class Route {
     final GroupKey group;
     private final int count;

@@ -17,7 +17,6 @@ public final class ShardSplitException extends NodeException {
     super(Status.INVALID_NODE, DETAIL);
   }
 
-  /** Whether a future has failed with this exception. */
   public static boolean isCauseOf(Throwable failure) {
     Throwable cause = failure.getCause();
     return failure instanceof ShardSplitException || (cause != null && isCauseOf(cause));

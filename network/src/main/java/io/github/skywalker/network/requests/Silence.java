@@ -9,7 +9,6 @@ import java.util.concurrent.TimeUnit;
  * from a pause first reads the bytes that have arrived meanwhile.
  */
 public final class Silence {
-  /** The time between two ticks. */
   public static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The ticks after which the other end is asked for an answer. */

@@ -99,7 +99,6 @@ public final class Watches<T> {
       place();
     }
 
-    /** Stops waiting. */
     public void cancel() {
       if (line != null && watch != null) {
         line.remove(watch.getId());

@@ -35,7 +35,6 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: any. Writes are guarded by {@code this}.
  */
 public final class CheckpointCopies {
-  /** The name of the file in the data directory. */
   public static final String FILE = "checkpoint-copies";
 
   /** The file is written anew when its outdated records exceed both this size and the others. */
@@ -136,7 +135,6 @@ public final class CheckpointCopies {
     return GroupCheckpoints.open(disk, dataDirectory, group, this);
   }
 
-  /** Returns the groups that have a copy. */
   SortedSet<Integer> groups() {
     return new TreeSet<>(positions.keySet());
   }

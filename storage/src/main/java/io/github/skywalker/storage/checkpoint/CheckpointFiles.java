@@ -60,11 +60,7 @@ final class CheckpointFiles {
     disk.syncDirectory(directory);
   }
 
-  /**
-   * Computes the size and the checksum of a file.
-   *
-   * @param sync whether to sync the file first
-   */
+  /** Computes the size and the checksum of a file. */
   static Item describe(Disk disk, Path path, String name, boolean sync) throws IOException {
     return describe(disk, path, name, sync, bytes -> {});
   }

@@ -20,14 +20,12 @@ import java.util.Set;
  * peer, so the constructors check it. A valid manifest names only regular files below its own
  * directory. Rule C5.
  *
- * @param group the id of the group
  * @param instance the last instance that the checkpoint contains
  * @param state the encoded state of the built-in machines; must not be changed
  * @param files the files, sorted by name
  */
 public record CheckpointManifest(int group, long instance, byte[] state, List<Item> files) {
 
-  /** The maximum number of files in a checkpoint. */
   public static final int MAX_FILES = 10_000;
 
   /**
@@ -39,7 +37,6 @@ public record CheckpointManifest(int group, long instance, byte[] state, List<It
   /** The maximum number of parts in a file name. */
   public static final int MAX_DEPTH = 16;
 
-  /** The maximum size of a manifest in bytes. */
   public static final int MAX_BYTES = 16 << 20;
 
   private static final long MAGIC = 0x534B594348454301L;
@@ -129,7 +126,6 @@ public record CheckpointManifest(int group, long instance, byte[] state, List<It
     }
   }
 
-  /** Returns the total size of all files in bytes. */
   public long totalBytes() {
     return files.stream().mapToLong(Item::size).sum();
   }

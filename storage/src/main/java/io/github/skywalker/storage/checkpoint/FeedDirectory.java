@@ -38,7 +38,6 @@ public final class FeedDirectory {
     this.directory = group.directory().resolve(NAME);
   }
 
-  /** The disk of the group. */
   public Disk disk() {
     return disk;
   }
@@ -62,7 +61,6 @@ public final class FeedDirectory {
     return EVENTS + first;
   }
 
-  /** Returns whether a file of a checkpoint contains events. */
   static boolean hasEvents(CheckpointManifest.Item file) {
     return file.name().startsWith(EVENTS);
   }
@@ -72,12 +70,10 @@ public final class FeedDirectory {
     return checkpoint.resolve(eventsName(first));
   }
 
-  /** Writes the state of a feed. */
   public interface StateWriter {
     void write(OutputStream state) throws IOException;
   }
 
-  /** Reads the state of a feed. */
   public interface StateReader<T> {
     T read(InputStream state) throws IOException;
   }
@@ -92,7 +88,6 @@ public final class FeedDirectory {
     }
   }
 
-  /** Returns whether a checkpoint has a state of the feed. */
   public static boolean hasState(Disk disk, Path checkpoint) throws IOException {
     return disk.exists(checkpoint.resolve(STATE));
   }

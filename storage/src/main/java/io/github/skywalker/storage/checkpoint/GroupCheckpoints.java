@@ -35,7 +35,6 @@ public final class GroupCheckpoints {
 
   private static final String GROUPS = "groups";
 
-  /** The file name of the manifest. */
   static final String MANIFEST = "manifest";
 
   private static final String SEALED = "checkpoint-";
@@ -226,7 +225,6 @@ public final class GroupCheckpoints {
     }
   }
 
-  /** Returns the id of the group. */
   public int group() {
     return group;
   }
@@ -369,7 +367,6 @@ public final class GroupCheckpoints {
     return sizeOfNewest().hasImmutableFiles();
   }
 
-  /** Returns the directory of a checkpoint. */
   public Path directoryOf(long instance) {
     return directory()
         .resolve((displaced > 0 && instance == displaced ? REPLACED : SEALED) + instance);
@@ -383,7 +380,6 @@ public final class GroupCheckpoints {
     return directory().resolve(TAKING + instance);
   }
 
-  /** Returns the directory of a machine in the directory of a checkpoint. */
   public static Path machineDirectory(Path checkpoint, int machine) {
     return checkpoint.resolve(MACHINE + machine);
   }
@@ -504,7 +500,6 @@ public final class GroupCheckpoints {
     verify(manifest, item -> true);
   }
 
-  /** Like {@link #verify(CheckpointManifest)}, for some of the files. */
   public void verify(CheckpointManifest manifest, Predicate<Item> which) throws IOException {
     for (Item item : manifest.files()) {
       if (which.test(item)) {
@@ -525,7 +520,6 @@ public final class GroupCheckpoints {
   /**
    * Copies a file of a checkpoint.
    *
-   * @param to the path of the copy
    * @throws DamagedException if the file is missing or damaged
    */
   public void copy(long instance, Item item, Disk toDisk, Path to) throws IOException {
@@ -764,11 +758,7 @@ public final class GroupCheckpoints {
     }
   }
 
-  /**
-   * Deletes all checkpoints except the newest ones and those in use.
-   *
-   * @param count the number of checkpoints to keep
-   */
+  /** Deletes all checkpoints except the newest ones and those in use. */
   public void keep(int count, LongPredicate inUse) throws IOException {
     if (count > 0 && markers.unreadable().exists()) {
       return; // An older checkpoint replaces the newer ones. Rule C27.
@@ -834,7 +824,6 @@ public final class GroupCheckpoints {
     }
   }
 
-  /** Returns the facts that are stored beside the checkpoints. */
   public GroupMarkers markers() {
     return markers;
   }

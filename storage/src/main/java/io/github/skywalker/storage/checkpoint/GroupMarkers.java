@@ -178,7 +178,6 @@ public final class GroupMarkers {
     isDamaged = false;
   }
 
-  /** Returns whether a {@link #noteDamage} is in effect. */
   public boolean isDamaged() {
     return isDamaged;
   }

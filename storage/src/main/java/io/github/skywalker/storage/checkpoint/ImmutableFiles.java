@@ -29,7 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ImmutableFiles {
 
-  /** The file name of the list. */
   static final String LIST = "immutable";
 
   private static final Logger log = LoggerFactory.getLogger(ImmutableFiles.class);
@@ -46,7 +45,6 @@ final class ImmutableFiles {
 
   private ImmutableFiles() {}
 
-  /** Returns whether a checkpoint has immutable files. */
   static boolean areIn(CheckpointManifest manifest) {
     return !manifest.files().isEmpty() && manifest.files().get(0).name().equals(LIST);
   }

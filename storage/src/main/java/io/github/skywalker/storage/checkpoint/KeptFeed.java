@@ -67,7 +67,6 @@ public record KeptFeed(Disk disk, Path directory) {
     return index.putInt((int) checksum.getValue()).flip();
   }
 
-  /** Deletes the files, if there are any. */
   public void delete() throws IOException {
     DurableFiles.deleteTreeIfExists(disk, directory);
   }

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * The files that a checkpoint shares with the machines, with their stamps at its creation. A
  * machine that writes to such a file destroys the checkpoint. Rule C26. Thread: any.
  *
- * @param instance the instance of the checkpoint
  * @param haveChecksums whether a machine knows the checksum of a file, and so has finished writing
  *     it
  */

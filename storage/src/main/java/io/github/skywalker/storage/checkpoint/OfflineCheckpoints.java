@@ -30,7 +30,6 @@ public final class OfflineCheckpoints implements Closeable {
     this.copies = CheckpointCopies.openReadOnly(source, dataDirectory);
   }
 
-  /** Returns the groups that may have a checkpoint. */
   public SortedSet<Integer> groups() throws IOException {
     SortedSet<Integer> groups = GroupCheckpoints.groups(source, dataDirectory);
     groups.addAll(copies.groups());

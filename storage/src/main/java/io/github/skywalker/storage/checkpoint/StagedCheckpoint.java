@@ -232,7 +232,6 @@ public final class StagedCheckpoint {
     return file;
   }
 
-  /** Returns the offset of the next byte in that file. */
   public long offset() {
     return offset;
   }
@@ -479,7 +478,6 @@ public final class StagedCheckpoint {
     }
   }
 
-  /** Deletes the received data. */
   public void discard() throws IOException {
     DurableFiles.deleteTree(disk, directory);
   }

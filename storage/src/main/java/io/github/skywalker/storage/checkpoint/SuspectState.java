@@ -91,7 +91,6 @@ public final class SuspectState {
     return true;
   }
 
-  /** Deletes the directory, if it exists. */
   public void delete() throws IOException {
     checkpoints.discard(place());
     exists = false;

@@ -21,7 +21,6 @@ public record UnreadableCheckpoints(long from, long upTo) {
     return from <= instance && instance <= upTo;
   }
 
-  /** Returns these checkpoints with a further one. */
   public UnreadableCheckpoints with(long instance) {
     return new UnreadableCheckpoints(
         exists() ? Math.min(from, instance) : instance, Math.max(upTo, instance));

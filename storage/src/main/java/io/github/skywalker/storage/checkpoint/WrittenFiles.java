@@ -61,7 +61,6 @@ public record WrittenFiles(
     return found;
   }
 
-  /** Returns the directory of the machine. */
   public Path directory() {
     return GroupCheckpoints.machineDirectory(checkpoint, machine);
   }

@@ -13,12 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface SegmentIndex extends Closeable {
 
-  /**
-   * The data about one group in one segment.
-   *
-   * @param group the id of the group
-   * @param bytes the data
-   */
+  /** The data about one group in one segment. */
   record Entry(int group, byte[] bytes) {}
 
   /**
@@ -36,6 +31,5 @@ public interface SegmentIndex extends Closeable {
   /** Returns the segments with a summary. */
   List<Long> segments() throws IOException;
 
-  /** Removes a segment. */
   void remove(long segment) throws IOException;
 }

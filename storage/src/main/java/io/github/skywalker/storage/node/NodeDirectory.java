@@ -51,7 +51,6 @@ public final class NodeDirectory implements Closeable {
   /** The empty file that marks the directory of a witness. */
   public static final String WITNESS = "witness";
 
-  /** The directory of the log. */
   public static final String LOG = "log";
 
   /** The newest format version of the data directory and of the messages that this build knows. */
@@ -63,7 +62,6 @@ public final class NodeDirectory implements Closeable {
   /** A file that the releases up to 0.8.0 write before the first {@link #META}. It is not read. */
   private static final String MADE_FOR = "made-for-format";
 
-  /** The maximum length of a data id in bytes. */
   public static final int MAX_DATA_ID_BYTES = 64;
 
   /** Null for a node that stores nothing on disk. */
@@ -100,10 +98,7 @@ public final class NodeDirectory implements Closeable {
    * Opens the directory and increases the boot count, which is durable when this method returns.
    * Formats the directory if it is empty or does not exist.
    *
-   * @param disk the file system
    * @param dataDirectory the directory of this node; no other node may use it
-   * @param clusterName the name of the node's cluster
-   * @param nodeId the id of the node
    * @param fresh random bytes, from 1 to {@link #MAX_DATA_ID_BYTES}. They identify this start. If
    *     the directory is formatted now, they also become its data id.
    * @throws DamagedException if the directory is damaged, or belongs to another node or cluster
@@ -363,7 +358,6 @@ public final class NodeDirectory implements Closeable {
     return meta.starts();
   }
 
-  /** Returns the format version of the directory. */
   public int format() {
     return meta.format();
   }
@@ -446,7 +440,6 @@ public final class NodeDirectory implements Closeable {
     return isWitness;
   }
 
-  /** Returns the path of the log. */
   public Path logDirectory() {
     return directory.resolve(LOG);
   }
@@ -466,12 +459,10 @@ public final class NodeDirectory implements Closeable {
     }
   }
 
-  /** Returns whether any peer was ever admitted. */
   public boolean hasPeers() {
     return !meta.peers().isEmpty();
   }
 
-  /** Returns the ids of all peers that were ever admitted. */
   public Set<Integer> peerIds() {
     return Set.copyOf(meta.peers().keySet());
   }

@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The content of the file {@code node.meta}.
  *
- * @param clusterName the name of the node's cluster
- * @param nodeId the id of the node
  * @param dataId random bytes that identify the data directory; created when the directory was
  *     formatted
  * @param bootCount how often the node was started
@@ -55,7 +53,6 @@ public record NodeMeta(
   /** The first eight bytes of the file. Their last byte is the format version, and is 0 here. */
   private static final long MAGIC = 0x534B594E4F444500L;
 
-  /** Returns the content of a new directory. */
   static NodeMeta fresh(String clusterName, int nodeId, byte[] dataId) {
     return new NodeMeta(
         clusterName,

@@ -6,13 +6,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The facts that a node stores about one peer.
  *
- * @param dataId the id of the peer's data directory
  * @param start the id of the last start of the peer that was admitted; 0 if none was stored
  * @param batch the highest batch of the peer's log that the peer has reported as synced; 0 if none
  */
 public record PeerRecord(byte[] dataId, long start, long batch) {
 
-  /** Copies the data id. */
   public PeerRecord {
     dataId = dataId.clone();
   }
