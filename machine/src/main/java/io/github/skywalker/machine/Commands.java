@@ -61,7 +61,9 @@ record Commands(List<Entry> headers, List<Verdict> verdicts, List<Span> spans, i
   /** Returns a command with its payload. */
   Entry entry(int index) {
     Entry header = headers.get(index);
-    return isOfRun(index) ? header.withPayload(offsets[index], lengthOf(index)) : header;
+    return isOfRun(index)
+        ? header.forMachine(header.machine(), offsets[index], lengthOf(index))
+        : header;
   }
 
   /** Returns the place of the payload of a command in the array of its header. */
@@ -101,7 +103,8 @@ record Commands(List<Entry> headers, List<Verdict> verdicts, List<Span> spans, i
       RunEntry.unwrap(entry, step, entries, offsets);
     } else {
       int header = Math.min(SessionStep.BYTES, entry.length());
-      entries.add(step.unwrap(entry, entry.offset() + header, entry.length() - header));
+      entries.add(
+          entry.forMachine(step.machine(), entry.offset() + header, entry.length() - header));
     }
     return new Span(step, isRun, first, entries.size());
   }

@@ -136,8 +136,14 @@ public record Entry(
     return new Entry(node, boot, sequence, machine, fence, bytes, offset, length, id, checks);
   }
 
-  /** Returns this entry with another part of its array as the payload. */
-  Entry withPayload(int at, int size) {
-    return new Entry(node, boot, sequence, machine, fence, bytes, at, size, request, checks);
+  /** Returns this entry as the command of a machine, with a part of its array as the payload. */
+  Entry forMachine(int target, int at, int size) {
+    return new Entry(node, boot, sequence, target, fence, bytes, at, size, request, checks);
+  }
+
+  /** Returns this step of the feed as a command of its machine. */
+  Entry withCommand(byte[] command) {
+    int target = targetMachine();
+    return new Entry(node, boot, sequence, target, 0, command, 0, command.length, null, checks);
   }
 }

@@ -37,7 +37,7 @@ public final class FeedEntries {
 
   /** Returns the entry that the machine executes. A reply has no payload. */
   static Entry unwrap(Entry entry, FeedStep step) {
-    return withPayload(entry, step.getDeliver().getCommand().toByteArray());
+    return entry.withCommand(step.getDeliver().getCommand().toByteArray());
   }
 
   /** Like {@link #unwrap}, for an operator: a reply is described as text. */
@@ -57,21 +57,7 @@ public final class FeedEntries {
             + ": "
             + reply.getResult().getOutcome()
             + " ";
-    return withPayload(
-        entry, ByteString.copyFromUtf8(text).concat(reply.getResult().getOutput()).toByteArray());
-  }
-
-  private static Entry withPayload(Entry entry, byte[] command) {
-    return new Entry(
-        entry.node(),
-        entry.boot(),
-        entry.sequence(),
-        entry.targetMachine(),
-        0,
-        command,
-        0,
-        command.length,
-        null,
-        entry.checks());
+    return entry.withCommand(
+        ByteString.copyFromUtf8(text).concat(reply.getResult().getOutput()).toByteArray());
   }
 }

@@ -90,18 +90,10 @@ public record GroupImage(
   }
 
   /** Returns the state with which a copy of this group begins. */
-  public GroupImage copyFor(Membership founders, long base) {
+  public GroupImage copyFor(Membership first, long base) {
+    SortedMap<Integer, OriginTable.Row> none = new TreeMap<>();
     return new GroupImage(
-        instance,
-        founders,
-        founders,
-        null,
-        Ballot.ZERO,
-        new TreeMap<>(),
-        time,
-        versions,
-        base,
-        false);
+        instance, first, first, null, Ballot.ZERO, none, time, versions, base, false);
   }
 
   /** Encodes the state for {@link #decode}. Equal states have equal bytes. */

@@ -54,7 +54,7 @@ public final class RunEntry {
   /** Adds a header for each value to a list, and notes the place of that value. */
   @NotInlined
   static void unwrap(Entry run, SessionStep first, List<Entry> headers, int[] offsets) {
-    Entry header = first.unwrap(run, run.offset(), 0);
+    Entry header = run.forMachine(first.machine(), run.offset(), 0);
     int at = run.offset() + SessionStep.BYTES;
     for (int end = endOf(run, at); end >= 0; end = endOf(run, at)) {
       if (run.request() != null) {

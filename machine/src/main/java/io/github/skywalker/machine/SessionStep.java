@@ -52,19 +52,4 @@ public record SessionStep(long session, long sequence, long answeredUpTo, int ma
   long owner() {
     return answeredUpTo;
   }
-
-  /** Returns the entry that the machine executes for some bytes in the array of an entry. */
-  Entry unwrap(Entry entry, int offset, int length) {
-    return new Entry(
-        entry.node(),
-        entry.boot(),
-        entry.sequence(),
-        machine,
-        entry.fence(),
-        entry.bytes(),
-        offset,
-        length,
-        entry.request(),
-        entry.checks());
-  }
 }

@@ -22,8 +22,8 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -52,7 +52,7 @@ public final class Dialer implements ClientTransport, AutoCloseable {
    * The number of failed connections of a client to each name, so that it tries all addresses of
    * the name in turn. Rule J6.
    */
-  private final Map<Address, Integer> failures = new LinkedHashMap<>();
+  private final SequencedMap<Address, Integer> failures = new LinkedHashMap<>();
 
   Dialer(Transport transport, String clusterName) {
     this.transport = transport;
@@ -114,13 +114,6 @@ public final class Dialer implements ClientTransport, AutoCloseable {
     lines.add(line);
     executeUnlessClosed(transport.loop, () -> line.connect(turn));
     return line;
-  }
-
-  private void countFailure(Address node) {
-    failures.merge(node, 1, Integer::sum);
-    if (failures.size() > MAX_FAILED_NAMES) {
-      failures.remove(failures.keySet().iterator().next());
-    }
   }
 
   /** Runs a task on an event loop, unless that has ended. Thread: any. */
@@ -191,7 +184,10 @@ public final class Dialer implements ClientTransport, AutoCloseable {
       if (lines.remove(this)) {
         timeout.cancel(false);
         if (hello.getClient() && !isOpen) {
-          countFailure(node);
+          failures.merge(node, 1, Integer::sum);
+          if (failures.size() > MAX_FAILED_NAMES) {
+            failures.pollFirstEntry();
+          }
         }
         if (channel != null && channel.isRegistered()) {
           var _ = channel.close();

@@ -4,6 +4,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Network.AddressSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -57,9 +58,9 @@ final class PeerAddresses {
     return true;
   }
 
-  /** Sets the address that the peer itself states. Returns whether it is new. */
-  boolean advertise(Member address) {
-    return set(AddressSource.PEERS, List.of(address));
+  /** Sets the address that the peer itself states. */
+  void advertise(Member address) {
+    set(AddressSource.PEERS, List.of(address));
   }
 
   /**
@@ -129,15 +130,8 @@ final class PeerAddresses {
    * @return null if there is no other address
    */
   @Nullable Member next(@Nullable Member except) {
-    Member next = null;
-    for (Member address : all()) {
-      if (!address.equals(except)
-          && (next == null
-              || attempts.getOrDefault(address, 0L) < attempts.getOrDefault(next, 0L))) {
-        next = address;
-      }
-    }
-    return next;
+    Comparator<Member> byAttempt = Comparator.comparing(each -> attempts.getOrDefault(each, 0L));
+    return all().stream().filter(each -> !each.equals(except)).min(byAttempt).orElse(null);
   }
 
   /**

@@ -67,7 +67,11 @@ final class StallDetector extends ChannelDuplexHandler {
         () ->
             new Progress(
                 channel.config().isAutoRead() ? frames : new Object(), frames.receivedBytes());
-    new StallDetector(channel, inflow, stallMillis, channel::close).begin();
+    Runnable close =
+        () -> {
+          var _ = channel.close();
+        };
+    new StallDetector(channel, inflow, stallMillis, close).begin();
   }
 
   private void begin() {

@@ -163,9 +163,7 @@ final class AppendQueue {
 
   /** Lets the appends that are taken wait again, before all others. */
   void putBackTaken() {
-    for (int i = taken.size() - 1; i >= 0; i--) {
-      putBack.addFirst(taken.get(i));
-    }
+    taken.reversed().forEach(putBack::addFirst);
     clearTaken();
   }
 

@@ -1,5 +1,7 @@
 package io.github.skywalker.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.IdHash;
@@ -16,7 +18,6 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -442,11 +443,9 @@ public final class Journal implements LogStore {
     unsynced = false;
     long synced = nextBatch - 1;
     syncedBatch = synced;
-    HighWaterMark written = mark;
-    if (written != null) {
-      written.noteSynced(synced, endsEmpty);
-    }
-    if (markDue && written != null) {
+    HighWaterMark written = requireNonNull(mark);
+    written.noteSynced(synced, endsEmpty);
+    if (markDue) {
       markDue = false;
       HighWaterMark.SyncedBatch reached = new HighWaterMark.SyncedBatch(synced, endsEmpty);
       background.execute(() -> written.write(reached));
@@ -496,7 +495,7 @@ public final class Journal implements LogStore {
         !unsynced, "The log frees a segment before the copies of its records are synced");
     index.retireOldest();
     Segment[] sealed = index.sealed();
-    oldest = sealed.length > 0 ? sealed[0].base : Objects.requireNonNull(tail).base;
+    oldest = sealed.length > 0 ? sealed[0].base : requireNonNull(tail).base;
     retired.addLast(new Retired(segment, nextBatch));
     background.execute(() -> index.segmentPositions.forget(segment));
   }
@@ -652,10 +651,9 @@ public final class Journal implements LogStore {
           markEnd();
         }
         sync();
-        HighWaterMark written = mark;
-        if (written != null) {
-          written.write(new HighWaterMark.SyncedBatch(nextBatch - 1, endsEmpty, lastSegment()));
-        }
+        var last =
+            tail == null ? null : new HighWaterMark.LastSegment(tail.base, index.openGroups());
+        requireNonNull(mark).write(new HighWaterMark.SyncedBatch(nextBatch - 1, endsEmpty, last));
       } catch (IOException e) {
         problem = e;
       }
@@ -674,10 +672,6 @@ public final class Journal implements LogStore {
   /** See {@link JournalIndex#visits}. */
   long indexVisits() {
     return index.visits();
-  }
-
-  private HighWaterMark.@Nullable LastSegment lastSegment() {
-    return tail == null ? null : new HighWaterMark.LastSegment(tail.base, index.openGroups());
   }
 
   private void markEnd() throws IOException {

@@ -394,11 +394,8 @@ final class SegmentFiles {
 
   /** Returns the free disk space, minus the space that existing files will still use. */
   private synchronized long usableBytes() throws IOException {
-    long unfilled = taken == null ? 0 : taken.unfilledBytes();
-    for (SegmentFile file : free) {
-      unfilled += file.unfilledBytes();
-    }
-    return disk.usableBytes(directory) - unfilled;
+    long unfilled = free.stream().mapToLong(SegmentFile::unfilledBytes).sum();
+    return disk.usableBytes(directory) - unfilled - (taken == null ? 0 : taken.unfilledBytes());
   }
 
   /** Waits for the work in the background, and closes all files. */

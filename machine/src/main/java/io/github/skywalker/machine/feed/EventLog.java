@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -270,12 +271,8 @@ public final class EventLog {
    * events from before the group had a time expire together with the next ones.
    */
   private long firstEndFrom(int index) {
-    for (EventSegment segment : segments.subList(index, segments.size())) {
-      if (segment.lastMillis != 0) {
-        return segment.lastMillis;
-      }
-    }
-    return Long.MAX_VALUE;
+    LongStream ends = segments.stream().skip(index).mapToLong(segment -> segment.lastMillis);
+    return ends.filter(millis -> millis != 0).findFirst().orElse(Long.MAX_VALUE);
   }
 
   /* Reading. */
@@ -296,7 +293,7 @@ public final class EventLog {
     EventSegment.Block block =
         segment.blocks.get(firstAbove(number, segment.blocks, each -> each.image.getLast()));
     EventBlock unwritten = block.unwritten;
-    return unwritten != null ? unwritten : requireNonNull(files).cache().get(block);
+    return unwritten != null ? unwritten : requireNonNull(files).cache().blocks.getIfPresent(block);
   }
 
   private @Nullable EventSegment segmentAfter(long number) {
@@ -325,7 +322,7 @@ public final class EventLog {
     try {
       for (EventSegment.Block block : later) {
         if (block.offset - later.get(0).offset < READ_AHEAD_BYTES) {
-          files.cache().put(block, EventBlock.parseFrom(segment.read(files, block)));
+          files.cache().blocks.put(block, EventBlock.parseFrom(segment.read(files, block)));
         }
       }
     } finally {

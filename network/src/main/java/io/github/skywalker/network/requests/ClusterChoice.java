@@ -1,8 +1,8 @@
 package io.github.skywalker.network.requests;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import io.github.skywalker.api.Address;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -65,9 +65,11 @@ final class ClusterChoice {
               + " catalog, call Client.followCluster or create a new client.",
           node,
           reason);
-      Map<Address, String> changed = new LinkedHashMap<>(others);
-      changed.put(node, shown);
-      others = Collections.unmodifiableMap(changed);
+      others =
+          ImmutableMap.<Address, String>builder()
+              .putAll(others)
+              .put(node, shown)
+              .buildKeepingLast();
     }
     return reason;
   }
@@ -79,11 +81,7 @@ final class ClusterChoice {
 
   /** Removes some addresses from {@link #others}. */
   void forget(Predicate<Address> which) {
-    if (others.keySet().stream().anyMatch(which)) {
-      Map<Address, String> changed = new LinkedHashMap<>(others);
-      changed.keySet().removeIf(which);
-      others = Collections.unmodifiableMap(changed);
-    }
+    others = ImmutableMap.copyOf(Maps.filterKeys(others, node -> !which.test(node)));
   }
 
   void follow(String next) {

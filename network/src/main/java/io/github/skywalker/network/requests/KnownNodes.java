@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ final class KnownNodes {
   private final Map<Address, Failure> failures = new HashMap<>();
 
   /** The nodes that were named last, the newest at the end. */
-  private final Set<Address> learned = new LinkedHashSet<>();
+  private final SequencedSet<Address> learned = new LinkedHashSet<>();
 
   /** The ids of the learned nodes. A node that has moved has only its last address here. */
   private final Map<Address, Integer> ids = new HashMap<>();
@@ -105,12 +105,9 @@ final class KnownNodes {
   }
 
   void learn(Address node) {
-    learned.remove(node);
-    learned.add(node);
+    learned.addLast(node);
     if (learned.size() > MAX_LEARNED) {
-      Address oldest = learned.iterator().next();
-      learned.remove(oldest);
-      ids.remove(oldest);
+      ids.remove(learned.removeFirst());
       failures.keySet().removeIf(failed -> !contains(failed));
     }
   }

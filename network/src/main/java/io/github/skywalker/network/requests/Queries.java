@@ -144,9 +144,7 @@ final class Queries<T> {
   private static <E> void moveToFront(ArrayDeque<E> queue, Predicate<E> condition) {
     List<E> found = queue.stream().filter(condition).toList();
     queue.removeIf(condition);
-    for (int i = found.size() - 1; i >= 0; i--) {
-      queue.addFirst(found.get(i));
-    }
+    found.reversed().forEach(queue::addFirst);
   }
 
   /** Takes a reply that concerns a run of several queries. Returns false if it is divided. */
@@ -207,9 +205,7 @@ final class Queries<T> {
   /** Makes the queries wait again that were sent to a node that cannot serve them any more. */
   void left(T node, String why, long now) {
     divideIf(run -> run.isAt(node));
-    List<QueryRun<T>> all = new ArrayList<>(begun);
-    for (int i = all.size() - 1; i >= 0; i--) {
-      QueryRun<T> single = all.get(i);
+    for (QueryRun<T> single : List.copyOf(begun).reversed()) {
       if (single.isAt(node)) {
         single.left(why, now);
         begun.remove(single);
