@@ -23,12 +23,12 @@ final class ClientConnections {
 
   final boolean hasPolicy;
   final int maxValueBytes;
-  private final Endpoint node;
+  private final NetworkContext node;
   private final int maxClients;
   private final ArrivingFrames arriving;
   private final Set<Channel> open = new LinkedHashSet<>();
 
-  ClientConnections(Endpoint node) {
+  ClientConnections(NetworkContext node) {
     NodeOptions options = node.options();
     this.node = node;
     this.maxClients = options.managed().map(ManagedOptions::maxClients).orElse(0);

@@ -49,12 +49,12 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
   final Handshake handshake;
   final @Nullable Tls tls;
   final Reporter reporter;
-  final Transport transport;
+  final TcpTransport transport;
   private volatile Phase phase = Phase.GREETING;
   private @Nullable Channel channel;
   private @Nullable Future<?> timeout;
 
-  Connection(Endpoint node) {
+  Connection(NetworkContext node) {
     this.loops = node.loops();
     this.handshake = node.handshake();
     this.tls = node.transport().tls;

@@ -43,7 +43,7 @@ public final class Dialer implements ClientTransport, AutoCloseable {
 
   private static final int MAX_FAILED_NAMES = 256;
 
-  private final Transport transport;
+  private final TcpTransport transport;
   private final String clusterName;
 
   private final Set<SocketLine> lines = new LinkedHashSet<>();
@@ -54,7 +54,7 @@ public final class Dialer implements ClientTransport, AutoCloseable {
    */
   private final SequencedMap<Address, Integer> failures = new LinkedHashMap<>();
 
-  Dialer(Transport transport, String clusterName) {
+  Dialer(TcpTransport transport, String clusterName) {
     this.transport = transport;
     this.clusterName = clusterName;
   }
@@ -68,7 +68,7 @@ public final class Dialer implements ClientTransport, AutoCloseable {
       throws IOException {
     Tls tls = files == null ? null : Tls.ofClient(files, clusterName);
     Resolver resolver = new Resolver("skywalker-client-resolver");
-    Transport transport = new Transport(loop, Timeouts.DEFAULT, true, resolver, tls);
+    TcpTransport transport = new TcpTransport(loop, Timeouts.DEFAULT, true, resolver, tls);
     transport.watchTls();
     return new Dialer(transport, clusterName);
   }
@@ -262,7 +262,7 @@ public final class Dialer implements ClientTransport, AutoCloseable {
       }
 
       private String reasonOf(Throwable cause) {
-        return Objects.requireNonNullElse(Tls.reason(cause), Transport.reason(cause));
+        return Objects.requireNonNullElse(Tls.reason(cause), TcpTransport.reason(cause));
       }
     }
   }

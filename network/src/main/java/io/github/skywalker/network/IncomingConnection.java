@@ -33,7 +33,7 @@ final class IncomingConnection extends Connection {
   private Lane lane = Lane.PROMPT;
   private @Nullable Identity peer;
 
-  IncomingConnection(Endpoint node, IncomingConnections incomingConnections) {
+  IncomingConnection(NetworkContext node, IncomingConnections incomingConnections) {
     super(node);
     this.incomingConnections = incomingConnections;
     this.receiver = node.receiver();

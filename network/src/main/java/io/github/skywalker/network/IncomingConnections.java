@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class IncomingConnections extends ChannelInitializer<Channel> {
 
-  private final Endpoint node;
+  private final NetworkContext node;
   private final Peers peers;
 
   /** The clients, which do not count towards the limit of connections after their handshake. */
@@ -27,7 +27,7 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
   /** The number of all connections, for other threads. */
   private volatile int count;
 
-  IncomingConnections(Endpoint node, Peers peers) {
+  IncomingConnections(NetworkContext node, Peers peers) {
     this.node = node;
     this.peers = peers;
     this.clients = new ClientConnections(node);

@@ -44,7 +44,7 @@ final class Link {
   private final Peer peer;
   private final PeerAddresses addresses;
   private final Lane lane;
-  private final Endpoint node;
+  private final NetworkContext node;
   private final EventLoop loop;
   private final Outbox outbox;
   private final Backoff backoff;
@@ -63,7 +63,7 @@ final class Link {
   private @Nullable Future<?> retry;
   private long openedNanos;
 
-  Link(Peer peer, PeerAddresses addresses, Lane lane, Endpoint node) {
+  Link(Peer peer, PeerAddresses addresses, Lane lane, NetworkContext node) {
     NodeOptions options = node.options();
     this.peer = peer;
     this.addresses = addresses;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class NettyAddress implements BoundAddress {
 
   private final NodeOptions options;
-  private final Transport transport;
+  private final TcpTransport transport;
 
   private final Reporter reporter;
 
@@ -38,12 +38,12 @@ public final class NettyAddress implements BoundAddress {
   /** Handles accepted connections; null until {@link #open} is called. */
   private volatile @Nullable ChannelHandler incomingConnections;
 
-  private NettyAddress(NodeOptions options, Transport transport, Reporter reporter)
+  private NettyAddress(NodeOptions options, TcpTransport transport, Reporter reporter)
       throws IOException {
     this.options = options;
     this.transport = transport;
     this.reporter = reporter;
-    Transport.warnIfLimited();
+    TcpTransport.warnIfLimited();
     InetSocketAddress address = OwnName.awaitLocal(options.listen(), OwnName.FORMER_ADDRESS_TIME);
     this.loops = new ConnectionLoops(transport.loop, options);
     try {
@@ -71,7 +71,7 @@ public final class NettyAddress implements BoundAddress {
     Reporter reporter = new Reporter(options.observer());
     Tls tls = Tls.start(options, reporter);
     Resolver resolver = new Resolver("skywalker-resolver-" + options.self().nodeId());
-    Transport transport = new Transport(loop, timeouts, options.tcpNoDelay(), resolver, tls);
+    TcpTransport transport = new TcpTransport(loop, timeouts, options.tcpNoDelay(), resolver, tls);
     try {
       return new NettyAddress(options, transport, reporter);
     } catch (IOException | RuntimeException failed) {
@@ -129,7 +129,8 @@ public final class NettyAddress implements BoundAddress {
     reporter.labels = admission.labels();
     Handshake handshake = new Handshake(self, options.clusterName(), admission);
     GuardedReceiver guarded = new GuardedReceiver(receiver, admission.labels());
-    Endpoint node = new Endpoint(options, transport, loops, handshake, reporter, guarded);
+    NetworkContext node =
+        new NetworkContext(options, transport, loops, handshake, reporter, guarded);
     NettyNetwork network = new NettyNetwork(socket, node);
     incomingConnections = network.incomingConnections;
     return network;

@@ -40,8 +40,8 @@ public final class NettyNetwork implements Network {
   private static final int CLOSE_SECONDS = 2;
 
   private final Channel listening;
-  private final Endpoint self;
-  private final Transport transport;
+  private final NetworkContext self;
+  private final TcpTransport transport;
   private final Reporter reporter;
   private final Peers peers;
   final IncomingConnections incomingConnections;
@@ -53,7 +53,7 @@ public final class NettyNetwork implements Network {
    *
    * @param listening the listening socket; closed together with the network
    */
-  NettyNetwork(Channel listening, Endpoint self) {
+  NettyNetwork(Channel listening, NetworkContext self) {
     this.listening = listening;
     this.self = self;
     this.transport = self.transport();

@@ -27,7 +27,7 @@ final class OutgoingConnection extends Connection {
   /** The reason why the connection has failed; null if none is known. */
   private volatile @Nullable String failure;
 
-  OutgoingConnection(Endpoint node, Link link, Member address, Lane lane) {
+  OutgoingConnection(NetworkContext node, Link link, Member address, Lane lane) {
     super(node);
     this.link = link;
     this.address = address;

@@ -36,7 +36,7 @@ final class Peer {
   /** The address that the log should contain; null if the node is not connected. */
   private volatile @Nullable Member presentAddress;
 
-  Peer(PeerAddresses addresses, int nodeId, Endpoint node) {
+  Peer(PeerAddresses addresses, int nodeId, NetworkContext node) {
     this.nodeId = nodeId;
     this.addresses = addresses;
     this.reporter = node.reporter();

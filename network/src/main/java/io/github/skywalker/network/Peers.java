@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Peers {
 
-  private final Endpoint self;
+  private final NetworkContext self;
   private final Map<Integer, Peer> peers = new ConcurrentHashMap<>();
 
   /** The nodes that were removed, and that old memberships may still name. */
   private final Set<Integer> forgotten = new HashSet<>();
 
-  Peers(Endpoint self) {
+  Peers(NetworkContext self) {
     this.self = self;
   }
 

@@ -55,7 +55,7 @@ final class PlainConnections {
    * without an answer. After any other failure, the caller uses TLS, and so reports that failure.
    */
   static void probe(
-      Transport transport,
+      TcpTransport transport,
       InetSocketAddress peer,
       Consumer<Channel> encryption,
       Consumer<Boolean> lacksTls) {

@@ -274,7 +274,7 @@ final class Tls implements AutoCloseable {
    */
   static void prepare(
       @Nullable Tls tls,
-      Transport transport,
+      TcpTransport transport,
       InetSocketAddress peer,
       Consumer<Consumer<Channel>> connect) {
     Consumer<Channel> unencrypted = channel -> {};

@@ -54,7 +54,7 @@ final class GroupCursor {
   private Phase phase = Phase.FOLLOWED;
   private boolean isStopped;
 
-  /** The keys of the group in the {@link Claims}. */
+  /** The keys of the group in the {@link ConsumerClaims}. */
   private List<GroupKey> claimed = List.of();
 
   /** Whether the listener has taken an error since the last events. */

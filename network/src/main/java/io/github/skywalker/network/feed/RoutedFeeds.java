@@ -29,7 +29,7 @@ public final class RoutedFeeds implements Feeds {
   final FeedCalls calls;
   final Watches<?> watches;
   final Executor threads;
-  final Claims claims = new Claims();
+  final ConsumerClaims claims = new ConsumerClaims();
 
   // Guarded by `this`.
   private final Map<SubscriberQueue, FeedReader> readers = new LinkedHashMap<>();

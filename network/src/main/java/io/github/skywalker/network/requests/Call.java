@@ -32,7 +32,7 @@ final class Call implements ProposeCallback {
 
   final CompletableFuture<ProposeResult> result;
 
-  private final Calls calls;
+  private final RepeatedCalls calls;
   private final GroupHandle group;
   private final byte[] value;
   private final long deadline;
@@ -54,7 +54,8 @@ final class Call implements ProposeCallback {
   /** The result of an attempt that was executed, and has lost its output. */
   private @Nullable ProposeResult withoutOutput;
 
-  Call(Calls calls, GroupHandle group, byte[] value, ProposeOptions options, long deadline) {
+  Call(
+      RepeatedCalls calls, GroupHandle group, byte[] value, ProposeOptions options, long deadline) {
     this.calls = calls;
     this.group = group;
     this.value = value;

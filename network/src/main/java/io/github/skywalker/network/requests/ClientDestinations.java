@@ -47,7 +47,7 @@ public final class ClientDestinations implements Destinations<Address> {
   private final Clock clock;
   private final ClientRoutes routes;
   private final KnownNodes nodes;
-  private final ClusterChoice cluster;
+  private final ClientCluster cluster;
   private final String zone;
   private final long maxQueuedBytes;
   private final RequestRouter<Address> router;
@@ -71,7 +71,7 @@ public final class ClientDestinations implements Destinations<Address> {
     this.loop = loop;
     this.clock = clock;
     this.nodes = new KnownNodes(clock, options.addresses());
-    this.cluster = new ClusterChoice(options.clusterId());
+    this.cluster = new ClientCluster(options.clusterId());
     this.routes = new ClientRoutes(loop, clock, transport, nodes, cluster, this::redial);
     this.zone = options.zone();
     this.maxQueuedBytes = options.limits().bytes();

@@ -40,7 +40,7 @@ final class ClientRoutes implements ClientTransport {
   private final Clock clock;
   private final ClientTransport transport;
   private final KnownNodes nodes;
-  private final ClusterChoice cluster;
+  private final ClientCluster cluster;
   private final Runnable lacksRelay;
   private final Set<Route> routes = new LinkedHashSet<>();
   private int turn;
@@ -55,7 +55,7 @@ final class ClientRoutes implements ClientTransport {
       Clock clock,
       ClientTransport transport,
       KnownNodes nodes,
-      ClusterChoice cluster,
+      ClientCluster cluster,
       Runnable lacksRelay) {
     this.loop = loop;
     this.clock = clock;

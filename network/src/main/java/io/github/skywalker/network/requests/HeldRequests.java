@@ -59,7 +59,7 @@ final class HeldRequests {
   private record Held(long number, Proposal proposal, @Nullable KeyedProposal key) {}
 
   /** A query whose answer is the number of shards. */
-  private record Count(long number, Query query) {}
+  private record Count(long number, PendingQuery query) {}
 
   /** The requests that wait for the number of the shards with one name. */
   private static final class OfShards {
@@ -146,7 +146,7 @@ final class HeldRequests {
   }
 
   /** Admits a query for the number of the shards that it names, or returns its refusal. */
-  synchronized @Nullable ProposeResult add(Query count) {
+  synchronized @Nullable ProposeResult add(PendingQuery count) {
     ProposeResult refusal =
         closed != null
             ? ProposeResult.of(Status.INVALID_NODE, closed)
@@ -308,7 +308,7 @@ final class HeldRequests {
   }
 
   private void endCounts(OfShards waiting, Predicate<Count> isDue, Object outcome) {
-    List<Query> ended = waiting.counts.stream().filter(isDue).map(Count::query).toList();
+    List<PendingQuery> ended = waiting.counts.stream().filter(isDue).map(Count::query).toList();
     if (waiting.counts.removeIf(isDue)) {
       ended.forEach(query -> query.outcome = outcome);
       routers.apply(0).reportQueries(ended);

@@ -91,7 +91,7 @@ final class Intake {
   private @Nullable List<Proposal> submitted;
 
   /** Like {@link #submitted}, for queries. */
-  private @Nullable List<Query> asked;
+  private @Nullable List<PendingQuery> asked;
 
   /**
    * Creates an open intake.
@@ -191,7 +191,8 @@ final class Intake {
   }
 
   /** Like {@link #propose}, for a query. It begins after the proposals that were passed before. */
-  synchronized @Nullable ProposeResult ask(Query query, long now, Consumer<List<Query>> onLoop) {
+  synchronized @Nullable ProposeResult ask(
+      PendingQuery query, long now, Consumer<List<PendingQuery>> onLoop) {
     ProposeResult refusal = admit(query, now);
     if (refusal == null) {
       submit(query, onLoop);
@@ -200,7 +201,7 @@ final class Intake {
   }
 
   /** Counts a query, or returns its refusal. */
-  synchronized @Nullable ProposeResult admit(Query query, long now) {
+  synchronized @Nullable ProposeResult admit(PendingQuery query, long now) {
     if (closed != null) {
       return ProposeResult.of(Status.INVALID_NODE, closed);
     }
@@ -211,9 +212,9 @@ final class Intake {
     return refusal;
   }
 
-  synchronized void submit(Query query, Consumer<List<Query>> onLoop) {
+  synchronized void submit(PendingQuery query, Consumer<List<PendingQuery>> onLoop) {
     if (asked == null) {
-      List<Query> batch = new ArrayList<>();
+      List<PendingQuery> batch = new ArrayList<>();
       asked = batch;
       batch.add(query);
       loop.execute(() -> onLoop.accept(sealQueries(batch)));
@@ -223,7 +224,7 @@ final class Intake {
   }
 
   @SuppressWarnings("ReferenceEquality")
-  private synchronized List<Query> sealQueries(List<Query> batch) {
+  private synchronized List<PendingQuery> sealQueries(List<PendingQuery> batch) {
     if (asked == batch) {
       asked = null;
     }

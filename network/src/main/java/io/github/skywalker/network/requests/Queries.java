@@ -30,17 +30,17 @@ final class Queries<T> {
 
   private final Attempts.Shared<T> shared;
   private final Map<Long, QueryRun<T>> byId;
-  private final Consumer<List<Query>> report;
+  private final Consumer<List<PendingQuery>> report;
 
   private final Set<QueryRun<T>> begun = new LinkedHashSet<>();
 
   /** The single queries that have lost their node. They begin before the waiting ones. */
   private final ArrayDeque<QueryRun<T>> interrupted = new ArrayDeque<>(0);
 
-  private final ArrayDeque<Query> waiting = new ArrayDeque<>();
+  private final ArrayDeque<PendingQuery> waiting = new ArrayDeque<>();
 
   /** The queries whose outcomes the next {@link #pump} reports. */
-  private List<Query> ended = new ArrayList<>();
+  private List<PendingQuery> ended = new ArrayList<>();
 
   /** The most queries in progress. It is 1 after a lost connection, and grows with each answer. */
   private int window = FIRST_WINDOW;
@@ -60,7 +60,7 @@ final class Queries<T> {
   Queries(
       Attempts.Shared<T> shared,
       Map<Long, QueryRun<T>> byId,
-      Consumer<List<Query>> report,
+      Consumer<List<PendingQuery>> report,
       long now) {
     this.sweptAt = now;
     this.shared = shared;
@@ -72,7 +72,7 @@ final class Queries<T> {
     return begun.isEmpty() && interrupted.isEmpty() && waiting.isEmpty();
   }
 
-  void add(Query query) {
+  void add(PendingQuery query) {
     waiting.add(query);
   }
 
@@ -97,11 +97,11 @@ final class Queries<T> {
     reportEnded();
   }
 
-  private List<Query> takeRun(long now) {
-    Query first = waiting.element();
-    List<Query> run = new ArrayList<>(Math.min(waiting.size(), window));
+  private List<PendingQuery> takeRun(long now) {
+    PendingQuery first = waiting.element();
+    List<PendingQuery> run = new ArrayList<>(Math.min(waiting.size(), window));
     long bytes = 0;
-    Query next = first;
+    PendingQuery next = first;
     do {
       run.add(waiting.remove());
       count(1, next.question.length);
@@ -172,7 +172,7 @@ final class Queries<T> {
   }
 
   /** Frees the place of a query of a run, and notes its outcome. */
-  void ended(QueryRun<T> run, Query query, Object outcome) {
+  void ended(QueryRun<T> run, PendingQuery query, Object outcome) {
     if (!run.hasEnded() || begun.remove(run)) {
       count(-1, -query.question.length);
     }
@@ -196,7 +196,7 @@ final class Queries<T> {
 
   private void reportEnded() {
     if (!ended.isEmpty()) {
-      List<Query> all = ended;
+      List<PendingQuery> all = ended;
       ended = new ArrayList<>();
       report.accept(all);
     }

@@ -32,7 +32,7 @@ final class QueryRouter<T> {
   }
 
   private final Attempts.Shared<T> shared;
-  private final Consumer<List<Query>> report;
+  private final Consumer<List<PendingQuery>> report;
   private final Map<Key, Queries<T>> queues = new LinkedHashMap<>();
   private final Map<Long, QueryRun<T>> runs = new HashMap<>();
 
@@ -44,7 +44,7 @@ final class QueryRouter<T> {
    *
    * @param report takes queries to one group that have their outcomes
    */
-  QueryRouter(Attempts.Shared<T> shared, Consumer<List<Query>> report) {
+  QueryRouter(Attempts.Shared<T> shared, Consumer<List<PendingQuery>> report) {
     this.shared = shared;
     this.report = report;
   }
@@ -53,10 +53,10 @@ final class QueryRouter<T> {
     return queues.isEmpty();
   }
 
-  void begin(List<Query> queries, long now) {
-    Query last = null;
+  void begin(List<PendingQuery> queries, long now) {
+    PendingQuery last = null;
     Queries<T> queue = null;
-    for (Query query : queries) {
+    for (PendingQuery query : queries) {
       if (queue == null
           || last == null
           || last.consistency != query.consistency

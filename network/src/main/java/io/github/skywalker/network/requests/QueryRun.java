@@ -27,7 +27,7 @@ final class QueryRun<T> {
   final Queries<T> queue;
 
   /** The queries with consecutive ids. Those that have ended are null. */
-  private final @Nullable Query[] queries;
+  private final @Nullable PendingQuery[] queries;
 
   /** The zone near which the queries should be served; empty if they go to the master. */
   private final String zone;
@@ -38,14 +38,14 @@ final class QueryRun<T> {
   private int unanswered;
   private boolean isSent;
 
-  QueryRun(Queries<T> queue, List<Query> queries, Attempts.Shared<T> shared, long now) {
-    Query first = queries.get(0);
+  QueryRun(Queries<T> queue, List<PendingQuery> queries, Attempts.Shared<T> shared, long now) {
+    PendingQuery first = queries.get(0);
     this.id = Runs.firstId(shared.random.nextLong());
     this.queue = queue;
-    this.queries = queries.toArray(new Query[queries.size()]);
+    this.queries = queries.toArray(new PendingQuery[queries.size()]);
     this.unanswered = queries.size();
     long deadline = first.deadline;
-    for (Query each : queries) {
+    for (PendingQuery each : queries) {
       deadline = each.deadline - deadline < 0 ? each.deadline : deadline;
     }
     this.firstDeadline = deadline;
@@ -56,10 +56,10 @@ final class QueryRun<T> {
   }
 
   private QueryRun(QueryRun<T> run, int index) {
-    Query query = requireNonNull(run.queries[index]);
+    PendingQuery query = requireNonNull(run.queries[index]);
     this.id = run.id + index;
     this.queue = run.queue;
-    this.queries = new Query[] {query};
+    this.queries = new PendingQuery[] {query};
     this.unanswered = 1;
     this.firstDeadline = query.deadline;
     this.zone = run.zone;
@@ -117,10 +117,10 @@ final class QueryRun<T> {
     if (!isSent && attempts.beginQuery(now)) {
       isSent = true;
       List<ByteString> questions = new ArrayList<>(queries.length);
-      for (Query each : queries) {
+      for (PendingQuery each : queries) {
         questions.add(UnsafeByteOperations.unsafeWrap(requireNonNull(each).question));
       }
-      Query first = requireNonNull(queries[0]);
+      PendingQuery first = requireNonNull(queries[0]);
       attempts.send(
           new CallRequest(
               first.group,
@@ -195,7 +195,7 @@ final class QueryRun<T> {
   }
 
   private void end(int index, Object outcome) {
-    Query query = queries[index];
+    PendingQuery query = queries[index];
     if (query != null) {
       queries[index] = null;
       unanswered--;

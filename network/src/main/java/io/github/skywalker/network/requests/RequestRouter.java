@@ -64,13 +64,13 @@ public final class RequestRouter<T> {
   private final Callbacks[] callbacks = new Callbacks[ShardedLimit.SHARDS];
   private final Intake[] intakes = new Intake[ShardedLimit.SHARDS];
   private final RoomLine line;
-  private final Calls calls;
+  private final RepeatedCalls calls;
 
   private final Map<GroupKey, Session<T>> sessions = new LinkedHashMap<>();
   private final Map<Long, Session<T>> sessionsById = new HashMap<>();
   private final Set<Session<T>> active = new LinkedHashSet<>();
   private final QueryRouter<T> queries;
-  private final Consumer<List<Query>> beginQueries = this::beginQueries;
+  private final Consumer<List<PendingQuery>> beginQueries = this::beginQueries;
 
   private final CreationTurns creations = new CreationTurns();
 
@@ -122,7 +122,7 @@ public final class RequestRouter<T> {
     this.queries = new QueryRouter<>(shared, this::reportQueries);
     this.sweptAt = clock.nanos();
     this.line = bounds.line();
-    this.calls = new Calls(loop, clock, task -> callbacks[0].add(List.of(task)), seed);
+    this.calls = new RepeatedCalls(loop, clock, task -> callbacks[0].add(List.of(task)), seed);
     Arrays.setAll(callbacks, shard -> new Callbacks(executors.get(), clock));
     Arrays.setAll(
         intakes,
@@ -206,7 +206,7 @@ public final class RequestRouter<T> {
         .thenApply(text -> Optional.of(new String(text, UTF_8)).filter(_ -> text.length > 0));
   }
 
-  public Calls calls() {
+  public RepeatedCalls calls() {
     return calls;
   }
 
@@ -228,7 +228,7 @@ public final class RequestRouter<T> {
     GroupKey catalog = GroupKey.of(Catalog.GROUP);
     FeedCall.Listing.Builder listing = FeedCall.Listing.newBuilder().setShards(name);
     byte[] call = FeedCall.newBuilder().setList(listing).build().toByteArray();
-    Query lookup =
+    PendingQuery lookup =
         newQuery(catalog, GroupRequest.Kind.FEED_CALL, 0, call, ReadConsistency.LOCAL, timeout);
     intakeOf(catalog).submit(lookup, beginQueries);
     return lookup.futureUnless(null).thenApply(answer -> countIn(name, answer));
@@ -292,12 +292,12 @@ public final class RequestRouter<T> {
     return ask(newQuery(group, kind, machine, question, ReadConsistency.LINEARIZABLE, timeout));
   }
 
-  private CompletableFuture<byte[]> ask(Query query) {
+  private CompletableFuture<byte[]> ask(PendingQuery query) {
     long now = query.deadline - query.timeoutNanos;
     return query.futureUnless(intakeOf(query.group).ask(query, now, beginQueries));
   }
 
-  Query newQuery(
+  PendingQuery newQuery(
       GroupKey group,
       GroupRequest.Kind kind,
       int machine,
@@ -306,7 +306,7 @@ public final class RequestRouter<T> {
       Duration timeout) {
     Objects.requireNonNull(consistency, "consistency");
     long nanos = timeout.toNanos();
-    return new Query(
+    return new PendingQuery(
         group, kind, machine, question, consistency, clock.nanos(), nanos, newFuture(group));
   }
 
@@ -330,7 +330,7 @@ public final class RequestRouter<T> {
   }
 
   @NotInlined
-  private void beginQueries(List<Query> asked) {
+  private void beginQueries(List<PendingQuery> asked) {
     long now = clock.nanos();
     sweep(now);
     queries.begin(asked, now);
@@ -338,7 +338,7 @@ public final class RequestRouter<T> {
   }
 
   /** Passes on the outcomes of some queries to one group. */
-  void reportQueries(List<Query> ended) {
+  void reportQueries(List<PendingQuery> ended) {
     GroupKey group = ended.get(0).group;
     List<Runnable> steps = new ArrayList<>(ended.size() + 1);
     steps.add(() -> release(group, ended)); // Before the callbacks, which may ask again.
@@ -346,11 +346,11 @@ public final class RequestRouter<T> {
     callbacksOf(group).add(steps);
   }
 
-  private void release(GroupKey group, List<Query> ended) {
+  private void release(GroupKey group, List<PendingQuery> ended) {
     int count = 0;
     long bytes = 0;
     boolean hasSucceeded = false;
-    for (Query query : ended) {
+    for (PendingQuery query : ended) {
       count += query.isAdmitted ? 1 : 0;
       bytes += query.isAdmitted ? query.question.length : 0;
       hasSucceeded |= !(query.outcome instanceof NodeException);

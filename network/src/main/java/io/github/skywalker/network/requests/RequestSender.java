@@ -138,7 +138,7 @@ public final class RequestSender {
   public CompletableFuture<Integer> countShards(String name, byte[] question, Duration timeout) {
     GroupKey key = GroupKey.of(name);
     RequestRouter<?> router = routers.apply(0);
-    Query count =
+    PendingQuery count =
         router.newQuery(
             key, GroupRequest.Kind.FEED_CALL, 0, question, ReadConsistency.LOCAL, timeout);
     return count
@@ -164,7 +164,7 @@ public final class RequestSender {
   }
 
   /** One router holds all calls, so that their bound is that of the node. */
-  public Calls calls() {
+  public RepeatedCalls calls() {
     return routers.apply(0).calls();
   }
 

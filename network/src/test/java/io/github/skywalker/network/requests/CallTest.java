@@ -30,7 +30,7 @@ class CallTest {
   private record Attempt(ProposeOptions options, ProposeCallback callback) {}
 
   private final ManualLoop loop = new ManualLoop();
-  private final Calls calls = new Calls(loop, loop, loop, 1);
+  private final RepeatedCalls calls = new RepeatedCalls(loop, loop, loop, 1);
   private final List<Attempt> attempts = new ArrayList<>();
 
   private final GroupHandle group =
@@ -181,7 +181,8 @@ class CallTest {
 
   @Test
   void theCallsThatPauseHaveOneBoundAndEndWithTheirSender() {
-    byte[] value = new byte[(int) Calls.MAX_PAUSED_BYTES / 4 - Calls.OVERHEAD_BYTES];
+    byte[] value =
+        new byte[(int) RepeatedCalls.MAX_PAUSED_BYTES / 4 - RepeatedCalls.OVERHEAD_BYTES];
     List<CompletableFuture<ProposeResult>> all = new ArrayList<>();
     ProposeResult overloaded = ProposeResult.of(Status.OVERLOADED, "why");
     for (int i = 0; i < 5; i++) {

@@ -48,8 +48,8 @@ final class IntakeTest {
   }
 
   private @Nullable ProposeResult ask(GroupKey group, int bytes) {
-    Query query =
-        new Query(
+    PendingQuery query =
+        new PendingQuery(
             group,
             GroupRequest.Kind.QUERY,
             0,

@@ -89,10 +89,7 @@ public final class RoutedCalls {
     GroupKey key = GroupKey.of(group);
     Group own = view.local(group);
     Duration timeout = own == null ? DEFAULT_TIMEOUT : own.options().proposeTimeout();
-    return routers
-        .sender()
-        .routerOf(key)
-        .query(key, machine, question, consistency, timeout);
+    return routers.sender().routerOf(key).query(key, machine, question, consistency, timeout);
   }
 
   /** Ends the requests of this node that wait. */

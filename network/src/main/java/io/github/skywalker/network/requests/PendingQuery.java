@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A query, or another request with one answer, from its call to its callback. Thread: the caller,
  * then the loop of the router, and then that of the callbacks.
  */
-final class Query implements Runnable {
+final class PendingQuery implements Runnable {
   final GroupKey group;
   final GroupRequest.Kind kind;
   final int machine;
@@ -30,7 +30,7 @@ final class Query implements Runnable {
   /** An array, {@link HeldBytes} or a {@link NodeException}; null before the end and after it. */
   @Nullable Object outcome;
 
-  Query(
+  PendingQuery(
       GroupKey group,
       GroupRequest.Kind kind,
       int machine,
@@ -60,7 +60,7 @@ final class Query implements Runnable {
   }
 
   /** Whether this query can share a request with an earlier one of its {@link Queries}. */
-  boolean canFollow(Query first) {
+  boolean canFollow(PendingQuery first) {
     return kind == first.kind && machine == first.machine && CallRequest.isQuery(kind);
   }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
  * a group, which finds the claim of its subscription here. Rule O18. Thread: any.
  */
 @NullMarked
-final class Claims {
+final class ConsumerClaims {
   private record Key(GroupKey group, String consumer) {}
 
   private record Held(NamedConsumer holder, Claim claim) {}

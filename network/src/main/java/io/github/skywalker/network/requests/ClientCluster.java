@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: the client's loop, unless a method says otherwise.
  */
-final class ClusterChoice {
-  private static final Logger log = LoggerFactory.getLogger(ClusterChoice.class);
+final class ClientCluster {
+  private static final Logger log = LoggerFactory.getLogger(ClientCluster.class);
 
   /** The most characters of an id that are kept for reports. */
   private static final int MAX_SHOWN_CHARACTERS = 64;
@@ -30,7 +30,7 @@ final class ClusterChoice {
    *
    * @param id empty for the first cluster that the client meets
    */
-  ClusterChoice(String id) {
+  ClientCluster(String id) {
     this.id = id;
   }
 

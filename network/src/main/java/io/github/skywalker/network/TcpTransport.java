@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * Creates the sockets of a network: epoll sockets if the operating system supports them, otherwise
  * those of the JDK. All of them belong to one loop.
  */
-final class Transport {
-  private static final Logger log = LoggerFactory.getLogger(Transport.class);
+final class TcpTransport {
+  private static final Logger log = LoggerFactory.getLogger(TcpTransport.class);
   private static final AtomicBoolean hasWarned = new AtomicBoolean();
 
   /**
@@ -60,7 +60,7 @@ final class Transport {
   final Resolver resolver;
   final @Nullable Tls tls;
 
-  Transport(
+  TcpTransport(
       SocketLoop loop,
       Timeouts timeouts,
       boolean tcpNoDelay,
@@ -117,8 +117,8 @@ final class Transport {
           if (isWanted.getAsBoolean()) {
             ChannelFuture opened =
                 open(address, encryption, new FrameDecoder(maxFrameBytes), handler);
-            opened.addListener(
-                done -> Optional.ofNullable(done.cause()).map(Transport::reason).ifPresent(failed));
+            opened.addListener(done ->
+                Optional.ofNullable(done.cause()).map(TcpTransport::reason).ifPresent(failed));
           }
         };
     Consumer<InetSocketAddress> resolved =

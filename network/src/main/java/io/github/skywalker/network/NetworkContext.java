@@ -3,9 +3,9 @@ package io.github.skywalker.network;
 import io.github.skywalker.api.NodeOptions;
 
 /** The parts of a node that all its connections share. */
-record Endpoint(
+record NetworkContext(
     NodeOptions options,
-    Transport transport,
+    TcpTransport transport,
     ConnectionLoops loops,
     Handshake handshake,
     Reporter reporter,

@@ -19,7 +19,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Begins the calls of a node or a client, and holds them between two attempts. Thread: any. */
-public final class Calls {
+public final class RepeatedCalls {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
 
   /** A group remembers a request id for no longer. Rule E9. */
@@ -49,7 +49,7 @@ public final class Calls {
   private long lastNumber;
   private boolean isClosed;
 
-  Calls(RunLoop loop, Clock clock, Executor callbacks, long seed) {
+  RepeatedCalls(RunLoop loop, Clock clock, Executor callbacks, long seed) {
     this.loop = loop;
     this.clock = clock;
     this.callbacks = callbacks;
