@@ -6,6 +6,7 @@ import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.RequestId;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.testkit.sim.checks.GroupHistory;
 import io.github.skywalker.testkit.sim.checks.HostedMachines;
@@ -203,7 +204,12 @@ public final class RoutedClients {
       return;
     }
     int number = announce(group, host.process(), 0, false);
-    propose(host, group, ProposeOptions.DEFAULT, number, Payload.of(number, bytes), callback);
+    // Neighbours with request ids share a run too. Rule E10.
+    ProposeOptions options =
+        number / MAX_BURST % 4 == 0
+            ? ProposeOptions.DEFAULT.withRequestId(RequestId.ofCaller("group " + group, number))
+            : ProposeOptions.DEFAULT;
+    propose(host, group, options, number, Payload.of(number, bytes), callback);
   }
 
   /** Tells the checks of a new proposal, and returns its number. */
