@@ -1,6 +1,5 @@
 package io.github.skywalker.machine;
 
-import com.google.common.base.Throwables;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.StateMachine;
 import java.io.IOException;
@@ -100,8 +99,10 @@ public final class Capture implements AutoCloseable {
         first.addSuppressed(fault);
       }
     }
-    if (first != null) {
-      Throwables.throwIfUnchecked(first);
+    if (first instanceof Error error) {
+      throw error;
+    } else if (first instanceof RuntimeException exception) {
+      throw exception;
     }
   }
 

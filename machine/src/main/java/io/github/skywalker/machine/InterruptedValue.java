@@ -1,6 +1,5 @@
 package io.github.skywalker.machine;
 
-import com.google.common.base.Throwables;
 import java.util.Queue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +34,10 @@ record InterruptedValue(
         }
       }
     }
-    if (thrown != null) {
-      Throwables.throwIfUnchecked(thrown);
+    if (thrown instanceof Error error) {
+      throw error;
+    } else if (thrown instanceof RuntimeException exception) {
+      throw exception;
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.github.skywalker.machine;
 
-import com.google.common.collect.ImmutableSortedMap;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Map;
@@ -27,8 +26,12 @@ public record MachineVersions(
   public MachineVersions {
     SortedMap<Integer, Integer> copy = new TreeMap<>(byMachine);
     copy.values().removeIf(version -> version <= 0);
-    byMachine = ImmutableSortedMap.copyOfSorted(copy);
-    descriptions = ImmutableSortedMap.copyOf(descriptions);
+    byMachine =
+        copy.isEmpty() ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(copy);
+    descriptions =
+        descriptions.isEmpty()
+            ? Collections.emptySortedMap()
+            : Collections.unmodifiableSortedMap(new TreeMap<>(descriptions));
   }
 
   /** Returns the versions in a map of machine ids. */

@@ -1,7 +1,7 @@
 package io.github.skywalker.machine;
 
-import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Multiset;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.LongPredicate;
 
 /**
@@ -14,20 +14,21 @@ final class SessionOwners {
   /** The owner of the sessions of nodes, which are not counted. */
   static final long NODE = 0;
 
-  private final Multiset<Long> byHost = HashMultiset.create();
-  private final Multiset<Long> byOwner = HashMultiset.create();
+  private final Map<Long, Integer> byHost = new HashMap<>();
+  private final Map<Long, Integer> byOwner = new HashMap<>();
 
   void add(long owner) {
-    if (owner != NODE) {
-      byHost.add(hostOf(owner));
-      byOwner.add(owner);
-    }
+    count(owner, 1);
   }
 
   void remove(long owner) {
+    count(owner, -1);
+  }
+
+  private void count(long owner, int change) {
     if (owner != NODE) {
-      byHost.remove(hostOf(owner));
-      byOwner.remove(owner);
+      byHost.merge(hostOf(owner), change, (old, more) -> old + more == 0 ? null : old + more);
+      byOwner.merge(owner, change, (old, more) -> old + more == 0 ? null : old + more);
     }
   }
 
@@ -40,13 +41,14 @@ final class SessionOwners {
    * It accepts the nodes only if no client has a session.
    */
   LongPredicate largest() {
-    long most = byOwner.elementSet().stream().mapToLong(this::rank).max().orElse(0);
+    long most = byOwner.keySet().stream().mapToLong(this::rank).max().orElse(0);
     return owner -> rank(owner) == most;
   }
 
   private long rank(long owner) {
     return owner == NODE
         ? 0
-        : (long) byHost.count(hostOf(owner)) << Integer.SIZE | byOwner.count(owner);
+        : (long) byHost.getOrDefault(hostOf(owner), 0) << Integer.SIZE
+            | byOwner.getOrDefault(owner, 0);
   }
 }

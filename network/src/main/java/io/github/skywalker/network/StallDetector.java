@@ -1,6 +1,5 @@
 package io.github.skywalker.network;
 
-import com.google.common.base.Equivalence;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -51,6 +50,7 @@ final class StallDetector extends ChannelDuplexHandler {
     this.stalled = stalled;
   }
 
+  /** Watches the sending of frames until the channel is closed. */
   static void watchSending(Channel channel, int stallMillis, Runnable stalled) {
     new StallDetector(channel, () -> sending(channel), stallMillis, stalled).begin();
   }
@@ -117,15 +117,28 @@ final class StallDetector extends ChannelDuplexHandler {
   private static @Nullable Progress sending(Channel channel) {
     ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
     Object first = waiting == null ? null : waiting.current();
-    // The method equals of buffers compares their contents.
     return first == null || waiting == null
         ? null
-        : new Progress(Equivalence.identity().wrap(first), waiting.currentProgress());
+        : new Progress(new Same(first), waiting.currentProgress());
   }
 
   private static @Nullable Progress receiving(FrameDecoder frames) {
     int bytes = frames.bytesOfNext();
     return bytes == 0 ? null : new Progress(frames.frames(), bytes);
+  }
+
+  /** Compares objects by identity. The {@code equals} method of buffers compares their contents. */
+  private record Same(Object object) {
+    @Override
+    @SuppressWarnings("ReferenceEquality") // The identity is meant.
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Same that && that.object == object;
+    }
+
+    @Override
+    public int hashCode() {
+      return System.identityHashCode(object);
+    }
   }
 
   private void check() {

@@ -2,7 +2,6 @@ package io.github.skywalker.network;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.base.Throwables;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.TlsFiles;
@@ -27,6 +26,7 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -35,6 +35,7 @@ import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -393,7 +394,7 @@ final class Tls implements AutoCloseable {
    * other end.
    */
   static boolean isOwnRefusal(Throwable failure) {
-    return Throwables.getCausalChain(failure).stream()
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
         .anyMatch(cause ->
             cause instanceof CertificateException || cause instanceof NotSslRecordException);
   }

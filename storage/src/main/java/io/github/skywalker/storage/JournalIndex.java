@@ -210,7 +210,7 @@ final class JournalIndex {
 
   /** The log may have been copying the state of a group when that was forgotten. */
   private GroupIndex revive(int group) {
-    GroupIndex revived = new GroupIndex(group, Objects.requireNonNull(open).base());
+    GroupIndex revived = new GroupIndex(group, Objects.requireNonNull(open).base);
     revived.openSegment = GroupSet.contains(openGroups(), group) ? open : null;
     groups.put(group, revived);
     return revived;

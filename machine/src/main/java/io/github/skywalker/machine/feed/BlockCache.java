@@ -1,10 +1,13 @@
 package io.github.skywalker.machine.feed;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import io.github.skywalker.proto.EventBlock;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** The blocks of events that were written or read last, for all groups of a node. Thread: any. */
 public final class BlockCache {
@@ -13,19 +16,31 @@ public final class BlockCache {
   /** The approximate memory of an event in addition to its bytes. */
   private static final int EVENT_OVERHEAD_BYTES = 160;
 
-  /** With one segment, the cache drops the least recently used block of all. */
-  final Cache<Object, EventBlock> blocks =
-      CacheBuilder.newBuilder()
-          .concurrencyLevel(1)
-          .maximumWeight(MAX_BYTES)
-          .weigher(BlockCache::weight)
-          .build();
+  private final Map<Object, EventBlock> blocks = new LinkedHashMap<>(16, 0.75f, true);
+  private long bytes;
 
   /** The blocks that could not be written. They are not in this cache, and have their own bound. */
   final UnwrittenEvents unwritten = new UnwrittenEvents();
 
-  private static int weight(Object key, EventBlock block) {
-    return block.getSerializedSize() + EVENT_OVERHEAD_BYTES * block.getEventsCount();
+  /** Creates an empty cache. */
+  public BlockCache() {}
+
+  synchronized @Nullable EventBlock get(Object key) {
+    return blocks.get(key);
+  }
+
+  synchronized void put(Object key, EventBlock block) {
+    if (blocks.putIfAbsent(key, block) == null) {
+      bytes += weight(block);
+    }
+    for (Iterator<EventBlock> oldest = blocks.values().iterator(); bytes > MAX_BYTES; ) {
+      bytes -= weight(oldest.next());
+      oldest.remove();
+    }
+  }
+
+  private static long weight(EventBlock block) {
+    return block.getSerializedSize() + (long) EVENT_OVERHEAD_BYTES * block.getEventsCount();
   }
 
   /**
@@ -36,17 +51,20 @@ public final class BlockCache {
     private static final long MAX_BYTES = 64 << 20;
 
     /** A log counts for as long as it takes memory, also after its group has ended. */
-    private final Map<EventLog, Long> byLog = new WeakHashMap<>();
+    private record Part(WeakReference<EventLog> log, long bytes) {}
+
+    private final List<Part> parts = new ArrayList<>();
 
     /** Notes the size that a log holds now. Returns whether all logs together keep the bound. */
     synchronized boolean hold(EventLog log, long bytes) {
-      byLog.put(log, bytes);
-      return byLog.values().stream().mapToLong(Long::longValue).sum() <= MAX_BYTES;
+      release(log);
+      parts.add(new Part(new WeakReference<>(log), bytes));
+      return parts.stream().mapToLong(Part::bytes).sum() <= MAX_BYTES;
     }
 
     /** Notes that a log holds no such events any more. */
     synchronized void release(EventLog log) {
-      byLog.remove(log);
+      parts.removeIf(part -> part.log.refersTo(log) || part.log.refersTo(null));
     }
   }
 }

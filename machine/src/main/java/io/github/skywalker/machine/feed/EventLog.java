@@ -2,8 +2,6 @@ package io.github.skywalker.machine.feed;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.Lists;
-import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.FeedPosition;
@@ -14,10 +12,10 @@ import io.github.skywalker.proto.StoredEvent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
+import java.util.stream.StreamSupport;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -228,7 +226,7 @@ public final class EventLog {
 
   /** A consumer that has lost events holds none back: it must read the state again. */
   private static boolean isHeld(EventPosition after, long last, Iterable<EventPosition> consumers) {
-    return Streams.stream(consumers)
+    return StreamSupport.stream(consumers.spliterator(), false)
         .anyMatch(each -> each.getNumber() >= after.getNumber() && each.getNumber() < last);
   }
 
@@ -293,7 +291,7 @@ public final class EventLog {
     EventSegment.Block block =
         segment.blocks.get(firstAbove(number, segment.blocks, each -> each.image.getLast()));
     EventBlock unwritten = block.unwritten;
-    return unwritten != null ? unwritten : requireNonNull(files).cache().blocks.getIfPresent(block);
+    return unwritten != null ? unwritten : requireNonNull(files).cache().get(block);
   }
 
   private @Nullable EventSegment segmentAfter(long number) {
@@ -302,9 +300,17 @@ public final class EventLog {
         : segments.get(firstAbove(number, segments, EventSegment::last));
   }
 
-  private static <T> int firstAbove(long number, List<T> sorted, Function<T, Long> last) {
-    int found = Collections.binarySearch(Lists.transform(sorted, last::apply), number + 1);
-    return found < 0 ? ~found : found;
+  private static <T> int firstAbove(long number, List<T> sorted, ToLongFunction<T> last) {
+    int low = 0;
+    for (int high = sorted.size() - 1; low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (last.applyAsLong(sorted.get(middle)) > number) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return low;
   }
 
   /** Reads some events after a number into the cache, if they are kept. Waits for the disk. */
@@ -322,7 +328,7 @@ public final class EventLog {
     try {
       for (EventSegment.Block block : later) {
         if (block.offset - later.get(0).offset < READ_AHEAD_BYTES) {
-          files.cache().blocks.put(block, EventBlock.parseFrom(segment.read(files, block)));
+          files.cache().put(block, EventBlock.parseFrom(segment.read(files, block)));
         }
       }
     } finally {

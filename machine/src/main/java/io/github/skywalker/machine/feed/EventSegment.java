@@ -110,7 +110,7 @@ final class EventSegment {
         Block block = blocks.get(i);
         EventBlock content = requireNonNull(block.unwritten);
         open.write(ByteBuffer.wrap(content.toByteArray()), block.offset);
-        files.cache().blocks.put(block, content);
+        files.cache().put(block, content);
         block.unwritten = null;
         writtenBlocks = i + 1;
       }

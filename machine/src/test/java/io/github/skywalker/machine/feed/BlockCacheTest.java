@@ -15,12 +15,12 @@ final class BlockCacheTest {
     EventBlock block =
         EventBlock.newBuilder().addEvents(StoredEvent.newBuilder().setValue(value)).build();
     BlockCache cache = new BlockCache();
-    cache.blocks.put("a", block);
-    cache.blocks.put("b", block);
-    assertNotNull(cache.blocks.getIfPresent("a"));
-    cache.blocks.put("c", block);
-    assertNull(cache.blocks.getIfPresent("b"));
-    assertNotNull(cache.blocks.getIfPresent("a"));
-    assertNotNull(cache.blocks.getIfPresent("c"));
+    cache.put("a", block);
+    cache.put("b", block);
+    assertNotNull(cache.get("a"));
+    cache.put("c", block);
+    assertNull(cache.get("b"));
+    assertNotNull(cache.get("a"));
+    assertNotNull(cache.get("c"));
   }
 }

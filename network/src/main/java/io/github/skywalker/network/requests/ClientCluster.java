@@ -1,8 +1,8 @@
 package io.github.skywalker.network.requests;
 
-import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Maps;
 import io.github.skywalker.api.Address;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -65,11 +65,9 @@ final class ClientCluster {
               + " catalog, call Client.followCluster or create a new client.",
           node,
           reason);
-      others =
-          ImmutableMap.<Address, String>builder()
-              .putAll(others)
-              .put(node, shown)
-              .buildKeepingLast();
+      Map<Address, String> next = new LinkedHashMap<>(others);
+      next.put(node, shown);
+      others = Collections.unmodifiableMap(next);
     }
     return reason;
   }
@@ -81,7 +79,9 @@ final class ClientCluster {
 
   /** Removes some addresses from {@link #others}. */
   void forget(Predicate<Address> which) {
-    others = ImmutableMap.copyOf(Maps.filterKeys(others, node -> !which.test(node)));
+    Map<Address, String> next = new LinkedHashMap<>(others);
+    next.keySet().removeIf(which);
+    others = Collections.unmodifiableMap(next);
   }
 
   void follow(String next) {
