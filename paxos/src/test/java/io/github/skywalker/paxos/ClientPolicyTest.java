@@ -124,11 +124,9 @@ final class ClientPolicyTest {
       AtomicInteger left = new AtomicInteger(round);
       policy = (name, action, any) -> action != Action.WRITE || left.getAndDecrement() != 0;
       List<CompletableFuture<ProposeResult>> results = new ArrayList<>();
-      for (int i = 0; i < 8; i++) { // Proposals with request ids are not sent as a run.
-        results.add(
-            group.propose(
-                bytes("v" + i),
-                ProposeOptions.DEFAULT.withRequestId(TestBed.current().requestId())));
+      for (int i = 0; i < 8; i++) { // Proposals with and without request ids share no run.
+        ProposeOptions withId = ProposeOptions.DEFAULT.withRequestId(TestBed.current().requestId());
+        results.add(group.propose(bytes("v" + i), i % 2 == 0 ? withId : ProposeOptions.DEFAULT));
       }
 
       for (int i = 0; i < results.size(); i++) {
