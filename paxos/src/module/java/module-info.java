@@ -22,6 +22,8 @@ module io.github.skywalker.paxos {
       io.github.skywalker.testkit;
   exports io.github.skywalker.paxos.group.copy to
       io.github.skywalker.testkit;
+  exports io.github.skywalker.paxos.group.life to
+      io.github.skywalker.testkit;
   exports io.github.skywalker.paxos.protocol.core to
       io.github.skywalker.testkit;
   exports io.github.skywalker.paxos.runtime.codec to

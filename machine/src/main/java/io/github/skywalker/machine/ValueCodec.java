@@ -1,6 +1,5 @@
 package io.github.skywalker.machine;
 
-import com.google.protobuf.CodedOutputStream;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.RequestId;
@@ -430,7 +429,8 @@ final class ValueCodec {
 
   /** Returns how many bytes {@link ByteWriter#putVarint} writes. */
   private static int size(long number) {
-    return CodedOutputStream.computeUInt64SizeNoTag(number);
+    int bits = Long.SIZE - Long.numberOfLeadingZeros(number | 1);
+    return (bits + 6) / 7;
   }
 
   private static long get(ByteReader in) {

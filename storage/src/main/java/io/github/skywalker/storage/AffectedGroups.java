@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.zip.CRC32C;
@@ -78,7 +78,7 @@ final class AffectedGroups {
    */
   int[] add(Gap gap) throws IOException {
     List<long[]> unknown = new ArrayList<>(List.of(new long[] {gap.first, gap.last}));
-    SortedSet<Integer> groups = new TreeSet<>();
+    NavigableSet<Integer> groups = new TreeSet<>();
     for (SegmentScan scan : scans) {
       for (SegmentScan.DamagedBatch damaged : scan.damagedBatches) {
         long number = damaged.header().number();

@@ -172,28 +172,38 @@ final class Views {
   static String progress(List<Row> rows) {
     Map<Long, Long> chosen = new HashMap<>();
     rows.forEach(row -> chosen.merge(row.number("group"), row.number("chosenUpTo"), Math::max));
+    TextTable table =
+        new TextTable(
+            "group",
+            "node",
+            "role",
+            "chosenUpTo",
+            "appliedUpTo",
+            "lag",
+            "checkpoint",
+            "log",
+            "pending",
+            "version",
+            "");
     Comparator<Row> order =
         Comparator.comparingLong((Row row) -> row.number("group"))
             .thenComparingLong(row -> row.number("node"));
-    List<Row> lines = new ArrayList<>();
     for (Row row : rows.stream().sorted(order).toList()) {
-      long lag = chosen.getOrDefault(row.number("group"), 0L) - row.number("appliedUpTo");
-      String detail = row.has("halted") ? "halted: " + row.text("halted") : fetching(row);
-      lines.add(copy(row).with("role", role(row)).with("lag", lag).with("detail", detail));
+      long applied = row.number("appliedUpTo");
+      table.add(
+          cell(row, "group"),
+          cell(row, "node"),
+          role(row),
+          row.number("chosenUpTo"),
+          applied,
+          chosen.getOrDefault(row.number("group"), 0L) - applied,
+          row.number("checkpoint"),
+          row.number("log"),
+          row.number("pending"),
+          row.text("libraryVersion"),
+          row.has("halted") ? "halted: " + row.text("halted") : fetching(row));
     }
-    return table(
-        lines,
-        "group",
-        "node",
-        "role",
-        "chosenUpTo",
-        "appliedUpTo",
-        "lag",
-        "checkpoint",
-        "log",
-        "pending",
-        "libraryVersion:version",
-        "detail");
+    return table.toString();
   }
 
   private static String role(Row row) {

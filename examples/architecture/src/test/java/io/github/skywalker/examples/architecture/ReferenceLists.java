@@ -85,8 +85,7 @@ final class ReferenceLists {
   static String operations() {
     return operations("The read token is enough for these reports:", Operation::isReadOnly)
         + operations(
-            "These need the admin token:",
-            each -> !each.isReadOnly() && each.warning().isEmpty())
+            "These need the admin token:", each -> !each.isReadOnly() && each.warning().isEmpty())
         + operations(
             "These are destructive, so the command asks first, unless it has `--yes`:",
             each -> !each.isReadOnly() && !each.warning().isEmpty());
