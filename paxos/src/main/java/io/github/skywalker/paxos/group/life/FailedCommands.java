@@ -234,7 +234,7 @@ public final class FailedCommands {
     private void storePlan(GroupCheckpoints files, MachineFailure failure, long next) {
       try {
         if (!StoredLife.writePresent(files, life, () -> life.view().hasEnded())) {
-          unavailable("the replica has ended: %s", life.view().reason());
+          unavailable("the replica has ended: %s", String.valueOf(life.view().reason()));
           return;
         }
         context.loop().execute(() -> parts.survey().askBeforeSkip(it -> decide(failure, it, next)));
