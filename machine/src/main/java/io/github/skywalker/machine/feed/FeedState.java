@@ -340,11 +340,14 @@ public final class FeedState {
     return owner != 0 && stored != 0 && stored != owner;
   }
 
-  /** Whether a newer subscription has claimed a consumer. An empty claim has no end. Rule O18. */
+  /**
+   * Whether a newer subscription has claimed a consumer. An empty claim has no end, and one without
+   * a number ends no other. Rule O18.
+   */
   public boolean isReplaced(String name, Claim claim) {
     ConsumerPosition row = rowOf(name);
     return claim.getSubscriber() != 0
-        && row.hasClaim()
+        && row.getClaim().getSince() != 0
         && row.getClaim().getSubscriber() != claim.getSubscriber()
         && row.getClaim().getSince() >= claim.getSince();
   }

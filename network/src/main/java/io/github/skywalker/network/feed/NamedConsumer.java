@@ -24,6 +24,8 @@ final class NamedConsumer {
   /** The highest number among the claims of this subscription. */
   private long since;
 
+  private boolean hasRegistered;
+
   NamedConsumer(FeedReader reader, String name) {
     this.reader = reader;
     this.name = name;
@@ -32,14 +34,15 @@ final class NamedConsumer {
 
   /**
    * Returns the call for the stored position in a group. In a later group, the claim has the age of
-   * the subscription, so that it cannot replace a newer one. Rule O18.
+   * the subscription, so that it cannot replace a newer one. A subscription from before format 9
+   * has no age, and makes no claim there. Rule O18.
    */
   FeedCall.Builder registration(boolean isLaterGroup) {
-    return reader
-        .selection
-        .newCall()
-        .setRegister(name)
-        .setClaim(Claim.newBuilder().setSubscriber(subscriber).setSince(isLaterGroup ? since : 0))
+    FeedCall.Builder call = reader.selection.newCall();
+    if (!isLaterGroup || since != 0 || !hasRegistered) {
+      call.getClaimBuilder().setSubscriber(subscriber).setSince(isLaterGroup ? since : 0);
+    }
+    return call.setRegister(name)
         .setCheck(
             reader.selection.isOfType()
                 ? FeedCall.Check.HISTORY // The listener has got the deletions of the type.
@@ -50,6 +53,7 @@ final class NamedConsumer {
   Claim claimIn(FeedAnswer registered) {
     long granted = registered.getConsumers(0).getClaim().getSince();
     since = Math.max(since, granted);
+    hasRegistered = true;
     return Claim.newBuilder().setSubscriber(subscriber).setSince(granted).build();
   }
 
