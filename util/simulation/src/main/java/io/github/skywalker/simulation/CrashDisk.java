@@ -482,6 +482,15 @@ public final class CrashDisk implements Disk {
       this.entries = entries;
     }
 
+    boolean isBelow(Path directory) {
+      for (Path each : directories) {
+        if (!each.startsWith(directory)) {
+          return false;
+        }
+      }
+      return true;
+    }
+
     void applyTo(NavigableMap<Path, DiskNode> names) {
       moveContents(names);
       entries.forEach((path, node) -> {
@@ -681,7 +690,7 @@ public final class CrashDisk implements Disk {
   private void settleBelow(Path directory) {
     for (Iterator<NameChange> changes = pendingNames.iterator(); changes.hasNext(); ) {
       NameChange change = changes.next();
-      if (change.entries.keySet().stream().allMatch(path -> parent(path).startsWith(directory))) {
+      if (change.isBelow(directory)) {
         change.applyTo(durableNames);
         changes.remove();
       }

@@ -158,6 +158,9 @@ final class SimulatedBackup implements BackupSource, AutoCloseable {
             .map(Script::node)
             .filter(each -> each.groups().contains(group))
             .toList();
+    if (replicas.isEmpty()) { // A split has not yet created the group, or has removed it.
+      throw new IOException("No node has group " + group + ".");
+    }
     Node holder = replicas.get(script.random.nextInt(replicas.size()));
     holders.put(group, holder);
     return script
