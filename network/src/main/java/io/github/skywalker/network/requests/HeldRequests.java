@@ -71,6 +71,9 @@ final class HeldRequests {
     /** The groups that the proposals name. */
     final Set<GroupKey> named = new HashSet<>();
 
+    /** Whether one of these is an id that the copy of the catalog has lacked. */
+    boolean hasUnknownId;
+
     /** The deadlines of the lookups in progress. */
     final List<Long> lookups = new ArrayList<>();
 
@@ -137,6 +140,7 @@ final class HeldRequests {
     } else {
       waiting.proposals.add(new Held(++added, proposal, key));
       waiting.named.add(proposal.group);
+      waiting.hasUnknownId |= proposal.group.hasId() && groups.nameOf(proposal.group.id()) == null;
       if (waiting.proposals.size() == 1) {
         lookUp(name, waiting, deadlineOf(proposal));
       }
@@ -190,7 +194,8 @@ final class HeldRequests {
 
   /**
    * Returns the queue whose proposals by key may be for a group; null if there is none. A node's
-   * copy of the catalog may lack new shards, so an unknown id can belong to any of them.
+   * copy of the catalog may lack new shards, so an unknown id can belong to any of them. An unknown
+   * name may be that of such an id.
    */
   private @Nullable OfShards shardsBefore(GroupKey group) {
     String name = group.hasId() ? groups.nameOf(group.id()) : group.name();
@@ -198,9 +203,11 @@ final class HeldRequests {
     OfShards found = null;
     for (Map.Entry<String, OfShards> each : shards.entrySet()) {
       OfShards waiting = each.getValue();
-      if (waiting.named.contains(group)) {
+      if (waiting.named.contains(group)
+          || (name != null && waiting.named.contains(GroupKey.of(name)))) {
         return waiting;
-      } else if (!waiting.proposals.isEmpty() && (name == null || each.getKey().equals(ofShards))) {
+      } else if ((!waiting.proposals.isEmpty() && (name == null || each.getKey().equals(ofShards)))
+          || (found == null && waiting.hasUnknownId && !groups.isReady(group))) {
         found = waiting;
       }
     }
@@ -304,6 +311,7 @@ final class HeldRequests {
     CompletableFuture<Void> drained = waiting.drained;
     waiting.drained = new CompletableFuture<>();
     waiting.named.clear();
+    waiting.hasUnknownId = false;
     routers.apply(0).callbacksOf(CALLBACKS).add(List.of(() -> drained.complete(null)));
   }
 

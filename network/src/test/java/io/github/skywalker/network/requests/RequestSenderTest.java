@@ -199,6 +199,20 @@ final class RequestSenderTest {
   }
 
   @Test
+  void aNameFollowsAnUnknownIdThatWaitsBehindAProposalByKey() {
+    isSilent = true;
+    sender.proposeByKey(
+        "s", 0, new byte[1], ProposeOptions.DEFAULT, ofSeconds(1), result -> isSilent = false);
+    propose(BY_ID, BY_NAME);
+    isKnown = true;
+    propose(BY_NAME);
+
+    loop.advance(ofSeconds(9));
+
+    assertEquals(List.of(1, 2, 3), executed);
+  }
+
+  @Test
   void withoutTheCatalogANameGetsItsLastIdAfterHalfOfTheTimeout() {
     isKnown = true;
     isOld = true;
