@@ -40,6 +40,9 @@ final class SelfDrain {
   private long watchAt;
   private long reportAt;
 
+  /** The last look at which another node could take over. */
+  private long neededAt;
+
   /** Thread: any. */
   private volatile long lookedAt;
 
@@ -78,6 +81,7 @@ final class SelfDrain {
   private void start(long now) {
     watchAt = now;
     reportAt = now;
+    neededAt = now;
     look(now, new RescueWatch(view));
   }
 
@@ -97,9 +101,11 @@ final class SelfDrain {
     CatalogState state = view.catalog();
     CatalogNode row = state.node(view.self());
     int left = state.replicasOn(view.self());
+    boolean isLast = state.nodes().noneMatch(this::mayTakeOver);
+    neededAt = isLast ? neededAt : now;
     if (row == null || (left == 0 && !Placement.Site.stays(row))) {
       ended.complete(null);
-    } else if (state.nodes().noneMatch(this::mayTakeOver)) {
+    } else if (isLast && !informsOthers(state, now)) {
       log.info("No other node stays, so the replicas of this node end with its disk.");
       ended.complete(null);
     } else if (isOver(began, rescue, now)) {
@@ -145,6 +151,18 @@ final class SelfDrain {
 
   private boolean isAtLimit(long nanos) {
     return options.maxDrainTime().filter(limit -> nanos >= limit.toNanos()).isPresent();
+  }
+
+  /**
+   * Whether other closing nodes may still need the catalog, to learn that no node stays. The last
+   * heartbeat of this node would also tell them, but can be lost.
+   */
+  private boolean informsOthers(CatalogState state, long now) {
+    return now - neededAt < view.leaseNanos()
+        && state
+            .nodes()
+            .map(node -> node.getMember().getNode())
+            .anyMatch(id -> id != view.self() && view.isUp(id));
   }
 
   private boolean mayTakeOver(CatalogNode node) {
