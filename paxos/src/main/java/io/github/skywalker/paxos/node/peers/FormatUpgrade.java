@@ -175,7 +175,7 @@ public final class FormatUpgrade {
   private boolean isLeftOut(int node) {
     return isLost.test(node)
         && groups.stream()
-            .map(ReadOnlyGroup::membership)
+            .map(peers::newest)
             .filter(members -> members.contains(node))
             .allMatch(members ->
                 members.members().stream().filter(each -> !isLost.test(each.nodeId())).count()

@@ -228,7 +228,8 @@ public final class PeerDirectory {
     return nodes;
   }
 
-  private Membership newest(GroupMembers group) {
+  /** Returns the newest membership that a replica has executed or heard of. */
+  public Membership newest(GroupMembers group) {
     Membership executed = group.membership();
     Membership heard = newest.getOrDefault(group.id(), executed);
     return heard.version() > executed.version() ? heard : executed;

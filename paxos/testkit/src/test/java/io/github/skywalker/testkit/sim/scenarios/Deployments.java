@@ -226,10 +226,23 @@ final class Deployments implements Orchestrator.Application {
     faults.during(() -> orchestrator.scale(Math.min(5, managed.fullHosts().size())));
     if (isEphemeral()) {
       faults.during(() -> orchestrator.scale(3));
+      orchestrator.await(() -> areAllInCluster() ? null : "each instance in the cluster");
       orchestrator.scale(1);
       faults.during(() -> orchestrator.scale(3));
     }
     count(Feature.SCALING);
+  }
+
+  /** An instance that was cut off for long is ready until it hears of its own removal. */
+  private boolean areAllInCluster() {
+    List<Host> all = orchestrator.instances();
+    return all.stream().allMatch(Orchestrator::isReady)
+        && all.stream()
+            .map(host ->
+                ManagedHosts.layout(host).nodes().stream()
+                    .map(node -> node.member().nodeId())
+                    .toList())
+            .allMatch(ids -> all.stream().allMatch(host -> ids.contains(host.nodeId())));
   }
 
   /* Faulty releases. */
