@@ -60,7 +60,7 @@ public final class Subscribers {
       @Nullable String group,
       CheckedListener listener,
       FeedSubscription subscription,
-      boolean isConsumer) {}
+      @Nullable OfConsumer consumer) {}
 
   /** A mirror of the type. */
   private record Mirroring(Home home, CheckedMirror mirror, FeedSubscription subscription) {}
@@ -234,6 +234,12 @@ public final class Subscribers {
     private final Map<String, Long> committedBefore = Map.copyOf(committed);
     private boolean isCommitting;
 
+    /** Whether the subscription has certainly begun in format 9. Rule O18. */
+    private final boolean hasClaim =
+        !script.swarm.has(Feature.OLDER_FORMAT)
+            || script.hosts.stream()
+                .allMatch(host -> host.isOpen() && Script.node(host).formats().isFinalized());
+
     /** The only group of the subscription; null if it follows the type. */
     private @Nullable String only;
 
@@ -323,7 +329,9 @@ public final class Subscribers {
     Executor executor = executorOn(home, random);
     FeedSubscription subscription =
         feed.withPrefix(prefix.getBytes(UTF_8)).deliverOn(executor).listen(listener);
-    running.add(new Running(home, group, listener, subscription, terms instanceof OfConsumer));
+    running.add(
+        new Running(
+            home, group, listener, subscription, terms instanceof OfConsumer its ? its : null));
     if (terms instanceof OfConsumer consumer) {
       consumer.begin(group, subscription);
     }
@@ -445,13 +453,15 @@ public final class Subscribers {
       }
     }
     for (CatalogOperator.Created group : operator.groups()) {
-      List<CheckedListener> rivals =
+      List<Running> rivals =
           running.stream()
-              .filter(each -> each.isConsumer && each.listener.positions().containsKey(group.name))
-              .map(Running::listener)
+              .filter(each -> each.consumer != null)
+              .filter(each -> each.listener.positions().containsKey(group.name))
               .toList();
-      if (rivals.size() > 1 && !group.isDeleted) {
-        return "the end of all but one of " + rivals;
+      if (rivals.size() > 1
+          && !group.isDeleted
+          && rivals.stream().anyMatch(each -> each.consumer != null && each.consumer.hasClaim)) {
+        return "the end of all but one of " + rivals.stream().map(Running::listener).toList();
       }
     }
     return missingInMirror();
