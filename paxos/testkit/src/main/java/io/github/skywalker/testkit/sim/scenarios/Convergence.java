@@ -6,6 +6,7 @@ import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.testkit.sim.checks.ChosenLog;
@@ -80,13 +81,22 @@ final class Convergence {
   boolean hasLostMajority() {
     Set<Integer> survivors = managed.survivors();
     return oracle.groups().stream()
-        .filter(GroupOracle::isActive)
+        .filter(group -> group.isActive() || (group.isLeaving() && isFormerShard(group.group())))
         .map(GroupOracle::chosen)
         .flatMap(log ->
             Stream.of(log.version(), log.versionAfter(Math.max(0, log.size() - 1)))
                 .map(log::members))
         .anyMatch(
             members -> 2 * members.stream().filter(survivors::contains).count() <= members.size());
+  }
+
+  /** A shard that is split needs its majority until the cluster has deleted it. Rule Z5. */
+  private boolean isFormerShard(int id) {
+    return script.swarm.has(Feature.SPLITS)
+        && running().stream()
+            .limit(1)
+            .flatMap(host -> Script.node(host).control().catalog().nameOf(id).stream())
+            .anyMatch(name -> Shard.ofGroup(name).isPresent());
   }
 
   private String missing(int drained, RunningTimers timers) {
