@@ -42,15 +42,11 @@ IsNamed(c, d) == c.at = At(d).at /\ (c.state = At(d).state \/ Mut = "nochecksum"
 \* Rule H10: the checkpoints that have the state of the decision at instance d.
 Admits(d, c) == c.at >= d \/ IsNamed(c, d)
 
-\* Rule H9: an entry that repeats an earlier one of an overlapping call has no effect.
-Repeats(d, e) == e > 1 /\ d > e /\ [At(d) EXCEPT !.call = 0] = [At(e) EXCEPT !.call = 0] /\ Mut # "twice"
-
 \* Rule H10: a replica acts on a decision before its machines reach it.
 Acts(n, x, d) ==
   LET last == Max(d, x.known)
       keeps == ~x.overruled /\ IsNamed(x.disk, last) /\ (At(last).node = n \/ x.known = last)
-  IN IF Repeats(d, x.known) THEN x ELSE
-     [x EXCEPT !.known = last, !.overruled = ~keeps /\ Mut # "passes", !.pinned = @ /\ At(last).node # n]
+  IN [x EXCEPT !.known = last, !.overruled = ~keeps /\ Mut # "passes", !.pinned = @ /\ d <= x.known]
 
 Learn(n) ==
   /\ r[n].pos < Top
@@ -75,14 +71,16 @@ Call(n) ==
   /\ calls < MaxCalls /\ n \in members /\ r[n].pos = Top
   /\ LET x == IF MaySave(r[n]) THEN Saved(r[n]) ELSE r[n] IN
      /\ x.disk.at > 0
-     /\ proposed' = proposed \cup {[node |-> n, at |-> x.disk.at, state |-> x.disk.state, after |-> x.known, call |-> calls]}
+     /\ proposed' = proposed \cup {[node |-> n, at |-> x.disk.at, state |-> x.disk.state, after |-> Top, call |-> calls]}
      /\ r' = [r EXCEPT ![n] = [x EXCEPT !.pinned = Mut # "nopin"]]
   /\ calls' = calls + 1
   /\ UNCHANGED <<log, members, gone, restarts, losses, excused>>
 
+\* Rule H9: an entry has no effect if another decision has followed the begin of its call.
 Choose ==
   /\ HasMajority
-  /\ \E e \in proposed : log' = Append(log, e) /\ proposed' = proposed \ {e}
+  /\ \E e \in proposed : /\ log' = IF e.after = Top \/ Mut = "twice" THEN Append(log, e) ELSE log
+                         /\ proposed' = proposed \ {e}
   /\ UNCHANGED <<members, gone, r, calls, restarts, losses, excused>>
 
 \* Rule H8: a replica in dispute offers nothing.
@@ -155,7 +153,7 @@ OneState == \A n \in Nodes : HasState(n) => r[n].state = At(Top).state
 \* A checkpoint from the instance of a decision on has its state, so that any replica may load it.
 Lineage == \A n \in Up : r[n].disk.at > 1 => r[n].disk.state = At(r[n].disk.at).state
 \* The named state exists until the next decision.
-Survives == Top > 1 /\ proposed = {} /\ ~excused => \E n \in Up : Admits(IF Repeats(Top, Top - 1) THEN Top - 1 ELSE Top, r[n].disk)
+Survives == Top > 1 /\ proposed = {} /\ ~excused => \E n \in Up : Admits(Top, r[n].disk)
 \* The group can serve again after the loss of the named member: this denies it, so that TLC shows the way.
 ReachRenamed == ~(Len(log) = 2 /\ log[1].node \in gone /\ log[1].state # log[2].state /\ \A n \in members \ gone : HasState(n))
 =============================================================================

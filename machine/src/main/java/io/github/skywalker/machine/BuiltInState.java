@@ -1,9 +1,11 @@
 package io.github.skywalker.machine;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
+import io.github.skywalker.proto.DisputeRecord;
 import io.github.skywalker.util.Invariant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,7 +33,7 @@ public final class BuiltInState {
     CANCEL,
     /**
      * The entry is the next one of its origin, but the mastership or membership that it requires is
-     * over. No machine executes it. Rules E7, U2.
+     * over. No machine executes it. Rules E7, H9, U2.
      */
     FENCED,
     /**
@@ -55,6 +57,7 @@ public final class BuiltInState {
   private long time;
   private long tokenBase;
   private boolean lacksFeed;
+  private long decidedAt;
   private MachineVersions versions = MachineVersions.NONE;
 
   /** Creates the state before the first instance. */
@@ -107,7 +110,8 @@ public final class BuiltInState {
         time,
         versions,
         tokenBase,
-        lacksFeed);
+        lacksFeed,
+        decidedAt);
   }
 
   /**
@@ -153,6 +157,7 @@ public final class BuiltInState {
     time = image.time();
     tokenBase = image.tokenBase();
     lacksFeed = image.lacksFeed();
+    decidedAt = image.decidedAt();
     versions = image.versions();
     origins.restore(image.origins());
   }
@@ -236,7 +241,27 @@ public final class BuiltInState {
     if (!fenced && entry.machine() == Entry.RAISE_VERSIONS) {
       return raise(VersionRaise.of(entry));
     }
+    if (!fenced && entry.machine() == Entry.DECISION && entry.length() > 0) {
+      return decide(entry);
+    }
     return fenced ? Verdict.FENCED : Verdict.EXECUTE;
+  }
+
+  /**
+   * After another decision or a change of the members, the named checkpoint or the log after it may
+   * be deleted. So a decision counts only if its call has seen the last of both. Rule H9.
+   */
+  private Verdict decide(Entry entry) {
+    try {
+      long seenUpTo = DisputeRecord.Decided.parseFrom(entry.payload()).getAfter();
+      if (seenUpTo < Math.max(decidedAt, membership.version())) {
+        return Verdict.FENCED;
+      }
+    } catch (InvalidProtocolBufferException malformed) {
+      return Verdict.FENCED;
+    }
+    decidedAt = executedUpTo;
+    return Verdict.EXECUTE;
   }
 
   private Verdict raise(VersionRaise raise) {

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param versions the versions that the machines have reached
  * @param tokenBase see {@link BuiltInState#tokenBase}
  * @param lacksFeed the {@link Marks#lacksFeed mark} of the last batch
+ * @param decidedAt the instance of the last {@link Entry#DECISION} that has counted; 0 for none
  */
 public record GroupImage(
     long instance,
@@ -40,7 +41,8 @@ public record GroupImage(
     long time,
     MachineVersions versions,
     long tokenBase,
-    boolean lacksFeed) {
+    boolean lacksFeed,
+    long decidedAt) {
 
   private static final byte FORMAT = 1;
 
@@ -54,6 +56,8 @@ public record GroupImage(
   /** Like {@link #FORMAT_WITH_BASE}, for a group without a feed. */
   private static final byte FORMAT_WITHOUT_FEED = 5;
 
+  private static final byte FORMAT_WITH_DECISION = 6;
+
   /**
    * Copies {@code origins}, and checks that the components are consistent.
    *
@@ -63,6 +67,8 @@ public record GroupImage(
     if (instance < 1
         || time < 0
         || tokenBase < 0
+        || decidedAt < 0
+        || decidedAt > instance
         || founding.version() != 0
         || founding.members().isEmpty()
         || membership.members().isEmpty()
@@ -86,14 +92,24 @@ public record GroupImage(
   public static GroupImage ofFounders(
       long instance, Membership founding, long time, MachineVersions versions) {
     return new GroupImage(
-        instance, founding, founding, null, Ballot.ZERO, new TreeMap<>(), time, versions, 0, false);
+        instance,
+        founding,
+        founding,
+        null,
+        Ballot.ZERO,
+        new TreeMap<>(),
+        time,
+        versions,
+        0,
+        false,
+        0);
   }
 
   /** Returns the state with which a copy of this group begins. */
   public GroupImage copyFor(Membership first, long base) {
     SortedMap<Integer, OriginTable.Row> none = new TreeMap<>();
     return new GroupImage(
-        instance, first, first, null, Ballot.ZERO, none, time, versions, base, false);
+        instance, first, first, null, Ballot.ZERO, none, time, versions, base, false, 0);
   }
 
   /** Encodes the state for {@link #decode}. Equal states have equal bytes. */
@@ -112,6 +128,10 @@ public record GroupImage(
       }
       if (format >= FORMAT_WITH_BASE) {
         out.writeLong(tokenBase);
+      }
+      if (format >= FORMAT_WITH_DECISION) {
+        out.writeLong(decidedAt);
+        out.writeBoolean(lacksFeed);
       }
       out.writeLong(instance);
       write(out, founding);
@@ -139,7 +159,9 @@ public record GroupImage(
 
   /** Returns the oldest format that can hold this state. */
   private byte format() {
-    if (lacksFeed) {
+    if (decidedAt != 0) {
+      return FORMAT_WITH_DECISION;
+    } else if (lacksFeed) {
       return FORMAT_WITHOUT_FEED;
     } else if (tokenBase != 0) {
       return FORMAT_WITH_BASE;
@@ -176,12 +198,12 @@ public record GroupImage(
   public static GroupImage decode(byte[] bytes) throws MalformedValueException {
     try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
       byte format = in.readByte();
-      if (format < FORMAT || format > FORMAT_WITHOUT_FEED) {
+      if (format < FORMAT || format > FORMAT_WITH_DECISION) {
         throw new MalformedValueException(
             "group state has format "
                 + format
                 + ", but this version reads only formats up to "
-                + FORMAT_WITHOUT_FEED);
+                + FORMAT_WITH_DECISION);
       }
       long time = format >= FORMAT_WITH_TIME ? in.readLong() : 0;
       MachineVersions versions =
@@ -189,6 +211,9 @@ public record GroupImage(
               ? MachineVersions.decode(ByteBuffer.wrap(in.readNBytes(in.readInt())))
               : MachineVersions.NONE;
       long tokenBase = format >= FORMAT_WITH_BASE ? in.readLong() : 0;
+      boolean hasDecision = format >= FORMAT_WITH_DECISION;
+      long decidedAt = hasDecision ? in.readLong() : 0;
+      boolean lacksFeed = hasDecision ? in.readBoolean() : format == FORMAT_WITHOUT_FEED;
       long instance = in.readLong();
       Membership founding = readMembers(in, in.readLong());
       Membership membership = readMembers(in, in.readLong());
@@ -221,7 +246,8 @@ public record GroupImage(
               time,
               versions,
               tokenBase,
-              format == FORMAT_WITHOUT_FEED);
+              lacksFeed,
+              decidedAt);
       if (!Arrays.equals(image.encode(), bytes)) { // For example, a member is repeated.
         throw new MalformedValueException("group state differs from the encoding of its content");
       }

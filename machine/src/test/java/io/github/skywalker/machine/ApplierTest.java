@@ -594,7 +594,8 @@ class ApplierTest {
             0,
             MachineVersions.NONE,
             0,
-            false));
+            false,
+            0));
     applier.queue().restore(20, 0, source, true);
     for (int i = 21; i <= 40; i++) {
       decide(later, new Entry(1, 1, i, MACHINE, 0, new byte[100], 0, 100));

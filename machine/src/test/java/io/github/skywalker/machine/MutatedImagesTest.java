@@ -34,7 +34,8 @@ class MutatedImagesTest {
           0,
           MachineVersions.NONE,
           0,
-          false);
+          false,
+          0);
 
   private static GroupImage old() {
     TreeMap<Integer, OriginTable.Row> origins = new TreeMap<>();
@@ -52,7 +53,8 @@ class MutatedImagesTest {
         1_800_000_000_000L,
         MachineVersions.NONE,
         0,
-        false);
+        true,
+        990);
   }
 
   @Test

@@ -291,7 +291,7 @@ final class DecisionTest {
     }
   }
 
-  /** The log orders the calls, and the last entry counts. */
+  /** The log orders the calls, and the first entry counts. */
   @ParameterizedTest
   @ValueSource(ints = {0, 2})
   void callsThatOverlapEndWithOneState(int second) throws IOException {
@@ -307,6 +307,26 @@ final class DecisionTest {
       long count = second == 0 ? 24 : lab.read(0);
       lab.awaitCounts(count, count, count);
       assertNoDisputeBegins(lab);
+    }
+  }
+
+  @Test
+  void anEntryThatIsDelayedBeyondAnotherDecisionHasNoEffect() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      HookedWorld late = lab.hook(1);
+      lab.moveMasterTo(0);
+      outvoteThird(lab);
+      late.loses = message -> message.getGroup() == lab.group && message.hasForward();
+      var delayed = lab.cluster.node(1).control().resolveDispute(lab.group, lab.cluster.id(1));
+      VirtualBed.pass(Duration.ofMillis(500));
+      assertEquals(Status.OK, lab.resolve(0, 2).status());
+      awaitRepair(lab, 0);
+
+      late.loses = message -> false;
+
+      assertEquals(Status.CONFLICT, delayed.join().status());
+      lab.write("x", 1);
+      lab.awaitCounts(13, 13, 13);
     }
   }
 

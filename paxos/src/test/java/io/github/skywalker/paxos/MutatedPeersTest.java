@@ -165,7 +165,8 @@ final class MutatedPeersTest {
                         0,
                         MachineVersions.NONE,
                         0,
-                        false)
+                        false,
+                        0)
                     .encode(),
                 List.of(new CheckpointManifest.Item("machine-1001/executed", 18, crc(file))))
             .encode();

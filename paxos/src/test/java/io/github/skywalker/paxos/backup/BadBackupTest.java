@@ -47,7 +47,8 @@ final class BadBackupTest {
           0,
           MachineVersions.NONE,
           0,
-          false);
+          false,
+          0);
 
   @TempDir Path directory;
   private Path backup;

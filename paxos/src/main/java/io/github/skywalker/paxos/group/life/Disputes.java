@@ -166,6 +166,8 @@ public final class Disputes {
     }
 
     private void save(MachinesTold named, Map<Integer, MachinesTold> answers) {
+      wanted =
+          answers.values().stream().mapToLong(MachinesTold::getChosenUpTo).reduce(1, Math::max);
       if (!life.hasCheckpoints()) {
         Evidence evidence = life.view().dispute().evidence();
         propose(0, 0, evidence != null && evidence.contains(node) ? evidence.like(node) : null);
@@ -175,8 +177,6 @@ public final class Disputes {
         Rare.reached("H9: a call names an overruled replica");
       }
       generation = named.getGeneration();
-      wanted =
-          answers.values().stream().mapToLong(MachinesTold::getChosenUpTo).reduce(1, Math::max);
       begunAt = context.clock().nanos();
       deadline = begunAt + PATIENCE_NANOS;
       saving.addAll(answers.keySet());
@@ -248,16 +248,20 @@ public final class Disputes {
       Invariant.check(
           life.hasCheckpoints() ? isPinned && digest == null : checkpoint == 0,
           "A decision names a checkpoint that may be replaced");
-      Decision entry = new Decision(0, before.instance(), node, checkpoint, checksum, digest, 0);
+      Decision entry = new Decision(0, node, checkpoint, checksum, digest, 0);
+      var payload =
+          DisputeCodec.write(entry).toBuilder().setAfter(Math.max(wanted, before.instance()));
       log.warn("Group {}: an operator names the state of {}.", context.groupLabel(), label);
       ProposeCallback then = answer -> context.loop().execute(() -> proposed(answer));
-      parts.proposals().decide(Entry.DECISION, DisputeCodec.write(entry).toByteArray(), then);
+      parts.proposals().decide(Entry.DECISION, payload.build().toByteArray(), then);
     }
 
     /** The machines may have stopped, so the result of the proposal does not tell its verdict. */
     private void proposed(ProposeResult answer) {
       if (!endIfDecided()) {
-        unavailable("the decision is not in the log yet: %s. Repeat the call", answer.detail());
+        boolean isFenced = answer.status() == Status.CONFLICT;
+        String reason = isFenced ? "the group has changed during the call" : answer.detail();
+        unavailable("the decision has not taken effect: %s. Repeat the call", reason);
       }
     }
 

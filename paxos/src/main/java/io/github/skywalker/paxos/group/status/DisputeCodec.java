@@ -45,7 +45,6 @@ public final class DisputeCodec {
     DisputeRecord.Decided.Builder out =
         DisputeRecord.Decided.newBuilder()
             .setInstance(decision.instance())
-            .setAfter(decision.after())
             .setNode(decision.node())
             .setCheckpoint(decision.checkpoint())
             .setChecksum(decision.checksum());
@@ -96,7 +95,6 @@ public final class DisputeCodec {
   public static Decision read(DisputeRecord.Decided in) {
     return new Decision(
         in.getInstance(),
-        in.getAfter(),
         in.getNode(),
         in.getCheckpoint(),
         in.getChecksum(),

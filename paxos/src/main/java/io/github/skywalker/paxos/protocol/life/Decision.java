@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
  * The entry with which an operator has named the right state. Rules H9, H10.
  *
  * @param instance the instance of the entry
- * @param after the instance of the decision that the operator's node knew before
  * @param checkpoint the instance of the named checkpoint; 0 names the state that the log yields
  * @param checksum that of the manifest of this checkpoint
  * @param named the digest that a replay must reach in a group without checkpoints. Rule H11.
@@ -14,14 +13,8 @@ import org.jspecify.annotations.Nullable;
  *     names no checkpoint.
  */
 public record Decision(
-    long instance,
-    long after,
-    int node,
-    long checkpoint,
-    int checksum,
-    @Nullable Evidence named,
-    int round) {
-  public static final Decision NONE = new Decision(0, 0, 0, 0, 0, null, 0);
+    long instance, int node, long checkpoint, int checksum, @Nullable Evidence named, int round) {
+  public static final Decision NONE = new Decision(0, 0, 0, 0, null, 0);
 
   public boolean isInLog() {
     return instance > 0 && round == 0;
@@ -29,13 +22,6 @@ public record Decision(
 
   public boolean supersedes(Decision other) {
     return isInLog() && instance > other.instance;
-  }
-
-  /** Returns whether this entry has no effect, because an overlapping call has said the same. */
-  boolean repeats(Decision earlier) {
-    return supersedes(earlier)
-        && earlier.equals(
-            new Decision(earlier.instance, after, node, checkpoint, checksum, named, round));
   }
 
   public boolean names(long itsInstance, int itsChecksum) {

@@ -546,7 +546,7 @@ public final class Life {
 
     public void disputeLearned(DisputeState told) {
       Decision its = told.decision();
-      if (its.supersedes(dispute.decision()) && !its.repeats(dispute.decision())) {
+      if (its.supersedes(dispute.decision())) {
         heardOf(its);
       }
       follow(dispute.merged(told, setup.node(), skips));
@@ -578,17 +578,13 @@ public final class Life {
 
     /** Only machines that begin from the named checkpoint pass this entry of the log. Rule H10. */
     public void decided(Decision entry) {
-      if (entry.repeats(dispute.decision())) {
-        Rare.reached("H9: two calls name the same checkpoint");
-        return;
-      }
       boolean isNew = entry.supersedes(dispute.decision());
       boolean isNamed = (isNew ? entry : dispute.decision()).node() == setup.node();
       if (isNew) {
         if (dispute.isOverruled()) {
           Rare.reached("H10: a decision overtakes the fetch of an earlier one");
         }
-        pin = isNamed ? Output.NO_TICKET : pin;
+        pin = Output.NO_TICKET; // The entry of an overlapping call has no effect. Rule H9.
         setDispute(dispute.after(entry));
       } else if (dispute.isOverruled() && rebuild != null) {
         return;

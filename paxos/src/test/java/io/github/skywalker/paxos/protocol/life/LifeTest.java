@@ -305,7 +305,7 @@ final class LifeTest {
   private Decision openUnproven() {
     Evidence.Digest right = new Evidence.Digest(2, "a", "1.0", false, 0);
     Decision decision =
-        new Decision(CHOSEN, 0, 2, 0, 0, new Evidence(8, 1001, members, List.of(right)), 0);
+        new Decision(CHOSEN, 2, 0, 0, new Evidence(8, 1001, members, List.of(right)), 0);
     life =
         new Life(
             new Setup(7, 1, 1, Origin.TYPE, true, false, true, 100, Labels.NONE),
@@ -333,7 +333,7 @@ final class LifeTest {
   }
 
   private static Decision decision(long instance, int node, long checkpoint) {
-    return new Decision(instance, 0, node, checkpoint, node == 1 ? OWN : FOREIGN, null, 0);
+    return new Decision(instance, node, checkpoint, node == 1 ? OWN : FOREIGN, null, 0);
   }
 
   private static LifeEvent named(long instance, int node, long checkpoint) {
@@ -459,14 +459,6 @@ final class LifeTest {
     checksum = FOREIGN;
     start(Origin.TYPE);
     rebuilds(named(CHOSEN, 1, 5), "StoreDispute StoreDispute StopMachines Report AwaitCheckpoint");
-  }
-
-  @Test
-  void theSecondOfTwoEqualDecisionsHasNoEffect() {
-    start(Origin.TYPE);
-    expect(named(CHOSEN - 1, 1, 5), State.SERVING, "StoreDispute");
-    newest = CHOSEN - 1;
-    expect(named(CHOSEN, 1, 5), State.SERVING, "");
   }
 
   @Test

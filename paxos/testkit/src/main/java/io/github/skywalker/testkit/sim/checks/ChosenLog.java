@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.checks;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
@@ -9,6 +10,7 @@ import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.proto.DisputeRecord;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Judge;
 import io.github.skywalker.testkit.sim.world.Payload;
@@ -55,6 +57,7 @@ public final class ChosenLog {
   private final Map<Integer, Operation> lastOf = new HashMap<>();
   private long time;
   private long masterVersion;
+  private long decidedAt;
   private Ballot masterBallot = Ballot.ZERO;
 
   ChosenLog(
@@ -291,6 +294,12 @@ public final class ChosenLog {
       // A member that was added meanwhile has not been asked. Rule U2.
       return Verdict.FENCED;
     }
+    if (entry.machine() == Entry.DECISION && entry.length() > 0) {
+      if (seenBy(entry) < Math.max(decidedAt, version())) {
+        return Verdict.FENCED; // Rule H9.
+      }
+      decidedAt = instance;
+    }
     if (operation != null) {
       execute(instance, operation);
     }
@@ -298,6 +307,14 @@ public final class ChosenLog {
       figures.count(entry.request() == null ? "entries with a run" : "entries with a run of calls");
     }
     return Verdict.EXECUTE;
+  }
+
+  private static long seenBy(Entry decision) {
+    try {
+      return DisputeRecord.Decided.parseFrom(decision.payload()).getAfter();
+    } catch (InvalidProtocolBufferException malformed) {
+      throw new AssertionError(malformed);
+    }
   }
 
   /** Whether an entry names another mastership, or a skip another instance. Rules E7, K3. */
