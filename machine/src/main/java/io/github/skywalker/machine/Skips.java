@@ -14,6 +14,9 @@ import java.util.List;
 public record Skips(List<Skip> all) {
   private static final BitSet NO_INDEXES = new BitSet(0);
 
+  /** The number of {@link #recent} decisions. */
+  private static final int RECENT = 64;
+
   public static final Skips NONE = new Skips(List.of());
 
   /** Copies the list, in the order of the instances. */
@@ -68,9 +71,18 @@ public record Skips(List<Skip> all) {
         all.stream().filter(skip -> skip.decidedAt() >= first && skip.instance() <= last).toList());
   }
 
-  /** Returns at most this number of decisions, for the highest instances. */
-  public Skips newest(int most) {
-    return all.size() <= most ? this : new Skips(all.subList(all.size() - most, all.size()));
+  /**
+   * Returns the decisions for the highest instances, which the answers to surveys carry. A replica
+   * that waits at such a command accepts no checkpoint, and the logs may have lost the entry.
+   */
+  public Skips recent() {
+    return all.size() <= RECENT ? this : new Skips(all.subList(all.size() - RECENT, all.size()));
+  }
+
+  /** Returns the {@link #recent} decisions, and those that the log after an instance needs. */
+  public Skips keptAfter(long cleanedUpTo) {
+    long firstRecent = all.isEmpty() ? 0 : recent().all.getFirst().decidedAt();
+    return concerning(Math.min(cleanedUpTo + 1, firstRecent), Long.MAX_VALUE);
   }
 
   public boolean isEmpty() {

@@ -112,6 +112,30 @@ final class PlannedSkipTest {
     }
   }
 
+  /** It accepts no checkpoint while it waits, so only a survey can end its wait. Rule K4. */
+  @Test
+  void aReplicaThatWasDownLearnsOfASkipThatNoLogHolds() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      ClusterControl control = lab.cluster.node(0).control();
+      Set<Integer> down = Set.of(lab.cluster.id(1));
+      for (List<Integer> running : List.of(List.of(0, 1, 2), List.of(0, 2))) {
+        lab.cluster.node(0).group("g").propose(FaultyCounters.FATAL).join();
+        running.forEach(place -> lab.await(place, State.WAITING));
+        if (running.contains(1)) {
+          lab.cluster.stop(1);
+        }
+        long failed = control.failedCommand(lab.group).join().instance();
+        assertEquals(Status.OK, control.skipCommand(lab.group, failed, 1, down).join().status());
+        List.of(0, 2).forEach(place -> lab.await(place, State.SERVING));
+        lab.write("x", 100);
+      }
+
+      lab.start(1);
+
+      lab.awaitCounts(200, 200, 200);
+    }
+  }
+
   @Test
   void aRefusedSkipDoesNotHoldUpTheCheckpointsOfAnIdleGroup() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory)) {

@@ -55,9 +55,6 @@ public final class ReplicaSurvey {
 
   private static final long MIN_PAUSE_NANOS = 2_000_000;
 
-  /** The log has the older ones. */
-  private static final int MAX_TOLD_SKIPS = 64;
-
   private final GroupContext context;
   private final NodeServices services;
   private final NodeServices.Peers peers;
@@ -409,7 +406,7 @@ public final class ReplicaSurvey {
     LifeView present = before.isStopped() ? before : life.view();
     state
         .setChosenUpTo(chosenUpTo)
-        .setSkips(ByteString.copyFrom(applier.skips().newest(MAX_TOLD_SKIPS).encode()))
+        .setSkips(ByteString.copyFrom(applier.skips().recent().encode()))
         .setDeletedUpTo(Math.max(status.coveredUpTo(), cleanedUpTo))
         .setMayDelete(present.mayDelete())
         .setDispute(DisputeCodec.write(present.dispute()))

@@ -441,7 +441,7 @@ public final class Life {
         return;
       }
       // No state before the deleted part of the log is executed again.
-      skips = skips.concerning(cleanedUpTo + 1, Long.MAX_VALUE).with(skip);
+      skips = skips.keptAfter(cleanedUpTo).with(skip);
       MachineFailure own = wait != null && wait.failure().isEndedBy(skip) ? wait.failure() : null;
       MachineFailure.First first = own == null ? null : own.first();
       boolean resumes = first != null && first.isUndone() && wait != null && wait.expectsSkip();
