@@ -380,7 +380,7 @@ final class EphemeralDisputesTest {
     HookedWorld world = followInDispute();
     lab.tripling.add(3); // A member with an equal checkpoint would need no transfer.
     lab.write("x", 1);
-    Wait.seconds(30).until(() -> lab.report(3).appliedUpTo() == lab.report(1).chosenUpTo());
+    Wait.seconds(30).until(() -> lab.count(3) == 14);
     lab.tripling.clear();
     world.loses = message -> message.getGroup() == lab.group && message.hasPiece();
     assertEquals(Status.OK, lab.resolve(0, 3).status());

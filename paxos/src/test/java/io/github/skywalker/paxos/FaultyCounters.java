@@ -294,6 +294,10 @@ final class FaultyCounters implements AutoCloseable {
             cluster.node(place).query(group, new byte[0], ReadConsistency.LINEARIZABLE).join()));
   }
 
+  long count(int place) {
+    return machines[place].count;
+  }
+
   GroupReport report(int place) {
     return LocalReplica.of(cluster.node(place), group).report();
   }
