@@ -356,7 +356,7 @@ public final class ProposalCheck {
   }
 
   /** Like {@link #accept}, with only the last rule. */
-  @Nullable ProposeResult takePlace(int bytes) {
+  private @Nullable ProposeResult takePlace(int bytes) {
     return pending.take(bytes)
         ? null
         : ProposeResult.of(
@@ -404,10 +404,18 @@ public final class ProposalCheck {
     if (!isMember(now.membership())) {
       return notMember(now);
     }
-    if (now.pendingProposals() >= options.maxPendingProposals()) {
-      return tooManyUnexecuted(now);
-    }
-    return takePlace(bytes);
+    return takePlaceIfFewAreUnexecuted(now, bytes);
+  }
+
+  /** Checks only the bounds, for an entry that ends a wait or a dispute. */
+  @Nullable ProposeResult acceptDecision() {
+    return takePlaceIfFewAreUnexecuted(facts.viewForUsers(), 0);
+  }
+
+  private @Nullable ProposeResult takePlaceIfFewAreUnexecuted(GroupView now, int bytes) {
+    return now.pendingProposals() >= options.maxPendingProposals()
+        ? tooManyUnexecuted(now)
+        : takePlace(bytes);
   }
 
   @SuppressWarnings("ReferenceEquality") // equals() would be slower than contains().

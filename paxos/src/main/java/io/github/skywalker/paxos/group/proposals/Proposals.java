@@ -379,7 +379,7 @@ public final class Proposals {
 
   /** Queues an entry that ends a wait or a dispute, which is accepted in either. */
   public void decide(int machine, byte[] payload, ProposeCallback callback) {
-    ProposeResult refused = check.takePlace(0);
+    ProposeResult refused = check.acceptDecision();
     if (refused == null) {
       enqueueBuiltIn(machine, payload, callback, clock.nanos());
     } else {
