@@ -17,9 +17,12 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.backup.ManagedRestore;
 import io.github.skywalker.paxos.backup.ManagedSource;
+import io.github.skywalker.paxos.protocol.life.Remedy;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
+import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -739,6 +742,71 @@ final class DecisionTest {
               lab.report(2).state() == State.DISPUTED && lab.report(2).appliedUpTo() > instance);
       assertEquals(Status.OK, lab.resolve(2, 2).status());
       lab.awaitCounts(110, 110, 110);
+    }
+  }
+
+  /** Place 1 has no memory for votes above a gap, and in the dispute it gets no checkpoint. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMemberThatNoLogCanHelpTakesTheNamedStateIfTheDecisionNeedsItsVote(boolean waits)
+      throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      lab.write("bad", 1);
+      lab.awaitCounts(1, 1, 1);
+      lab.cluster.node(1).control().local().checkpoint(lab.group).join();
+      long own = lab.report(1).checkpointInstance();
+      lab.write("bad", 1);
+      lab.awaitCounts(2, 2, 2);
+      lab.cluster.stop(1);
+      lab.write("x", 98);
+      lab.beginDispute(0, FaultyCounters.DIGEST_INSTANCES);
+      lab.cluster.stop(0);
+      HookedWorld world = new HookedWorld();
+      world.lagBytes = 0;
+      lab.cluster.worlds.put(1, world);
+      lab.throwing.addAll(waits ? Set.of(1) : Set.of());
+      lab.start(1);
+      lab.await(1, waits ? State.WAITING : State.DISPUTED);
+
+      ControlResult first = lab.resolve(2, 2);
+      assertTrue(first.detail().contains("They now fetch the state"), first.detail());
+      Wait.seconds(30).until(() -> lab.report(1).checkpointInstance() > own + 90);
+      assertEquals(Status.OK, lab.resolve(2, 2).status());
+      lab.await(1, State.SERVING);
+      assertEquals(110, lab.read(1));
+      Path kept = lab.cluster.dataDirectory(1).resolve("groups/" + lab.group + "/suspect/manifest");
+      assertTrue(CheckpointManifest.decode(Files.readAllBytes(kept)).instance() < own + 90);
+    }
+  }
+
+  /** The named replica is cut off during the call, and the others delete the log that it needs. */
+  @Test
+  void theHealthAsksForAnotherDecisionIfNoLogLeadsFromTheNamedState() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      HookedWorld world = lab.hook(2);
+      outvoteThirdAndEndComparisons(lab);
+      lab.moveMasterTo(0);
+      world.drops = message -> message.hasCheckpointOffer();
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      awaitRepair(lab, 1);
+      world.drops = message -> message.getGroup() == lab.group;
+      lab.write("x", 100);
+      lab.cluster.stop(1);
+      var call = lab.cluster.node(2).control().resolveDispute(lab.group, lab.cluster.id(2));
+      world.drops = message -> message.hasMachinesTold() || message.hasCheckpointOffer();
+      call.join();
+      lab.await(0, State.REBUILDING);
+      world.drops = message -> false;
+      lab.start(1);
+      lab.await(1, State.REBUILDING);
+
+      Wait.seconds(30)
+          .until(
+              lab.cluster.node(0)::health,
+              health -> health.toString().contains(Remedy.AWAIT_NAMED_STATE.advice));
+      assertEquals(Status.CONFLICT, lab.resolve(0, 2).status());
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      lab.awaitCounts(124, 124, 124);
     }
   }
 

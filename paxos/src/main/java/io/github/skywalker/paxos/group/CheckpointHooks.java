@@ -24,6 +24,7 @@ import io.github.skywalker.paxos.group.status.ReplicaStatus;
 import io.github.skywalker.paxos.group.survey.StoredWaits;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Replica;
+import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
@@ -111,7 +112,9 @@ record CheckpointHooks(
   @Override
   public boolean offersStateTo(int node) {
     int predecessor = services.facts().predecessorOf(node, context.options().id());
-    return life.view().offersState(predecessor == context.node());
+    LifeView now = life.view();
+    return now.offersState(
+        predecessor == context.node() || now.rescue().gives(context.node(), node));
   }
 
   @Override

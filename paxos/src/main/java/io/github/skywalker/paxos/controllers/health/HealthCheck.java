@@ -6,6 +6,7 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeReport.ProblemKind;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
+import io.github.skywalker.paxos.protocol.life.DisputeState;
 import io.github.skywalker.paxos.protocol.life.GroupFacts;
 import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.protocol.life.Readiness;
@@ -404,8 +405,10 @@ public final class HealthCheck {
     Warnings found = new Warnings();
     SortedSet<Integer> unexplained = new TreeSet<>(broken);
     for (ReadOnlyGroup group : suspects().toList()) { // Names the next step. Rule I9.
-      Remedy remedy = Remedy.of(factsOf(group), !managed.lacksCatalog());
-      String difference = group.life().dispute().describeDifference(labels);
+      DisputeState dispute = group.life().dispute();
+      Remedy remedy =
+          Remedy.of(factsOf(group), !managed.lacksCatalog(), dispute.decision().instance());
+      String difference = dispute.describeDifference(labels);
       if (difference != null && knowsMembers(group) && remedy != Remedy.NONE) {
         String fault = unexplained.remove(group.id()) ? BROKEN : "";
         found.add(fault + difference + ". " + remedy.advice, group.id());

@@ -275,7 +275,7 @@ public final class CheckpointFetcher {
     long total = manifest == null ? 0 : manifest.totalBytes();
     setProgress(new GroupReport.Fetching(from, name.getInstance(), into.doneBytes(), total));
     if (manifest != null && into.isComplete() && group.accepts(from)) {
-      if (!group.mayBeRight(manifest.instance(), manifest.checksum())) {
+      if (!group.mayBeRight(from, manifest.instance(), manifest.checksum())) {
         refuse(from, new DamagedException("a decision has named another state"));
         return;
       }
@@ -386,8 +386,12 @@ public final class CheckpointFetcher {
     isSealing = true;
     remindSender(complete, complete.lastKnownFile());
     Runnable ended = ofNode.beginLoad(group.id());
+    boolean keepsSuspect = group.isRescuedBy(from);
     sealing.execute(() -> {
       try {
+        if (keepsSuspect) {
+          checkpoints.suspect().keepNewest();
+        }
         boolean whole = complete.seal();
         loop.execute(() -> sealed(complete, whole));
       } catch (IOException failed) {

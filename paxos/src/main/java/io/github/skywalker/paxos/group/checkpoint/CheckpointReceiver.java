@@ -8,6 +8,8 @@ import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.paxos.group.status.ReplicaStatus;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
+import io.github.skywalker.paxos.protocol.life.Life;
+import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.storage.LogStore;
 import java.util.List;
@@ -70,8 +72,17 @@ public record CheckpointReceiver(
 
   /** Returns whether the state of a peer may replace that of the replica now. Rules H8, K2. */
   boolean accepts(int peer) {
+    if (isRescuedBy(peer)) {
+      return true;
+    }
     boolean isEmpty = status.view().chosenUpTo() == 0;
     return life.view().acceptsState(peer == predecessor.getAsInt(), isEmpty) && hasReplayed();
+  }
+
+  /** Returns whether the replica takes any state of a peer, so that it can vote. Rule H24. */
+  boolean isRescuedBy(int peer) {
+    LifeView now = life.view();
+    return now.rescue().takesFrom(peer, chosenUpTo()) && !now.isPinned();
   }
 
   /**
@@ -85,12 +96,15 @@ public record CheckpointReceiver(
   }
 
   /** Returns false if a decision has named another state than that of a checkpoint. Rule H10. */
-  boolean mayBeRight(long instance, int checksum) {
-    return life.view().admits(instance, checksum);
+  boolean mayBeRight(int peer, long instance, int checksum) {
+    return isRescuedBy(peer) || life.view().admits(instance, checksum);
   }
 
   /** Called before a complete checkpoint becomes durable, which {@link #accepts} can still stop. */
   void completed(int peer) {
+    if (isRescuedBy(peer)) {
+      life.stepAtOnce(Life.Transition::rescued);
+    }
     if (life.view().dispute().isOverruled()) {
       life.stepAtOnce(on -> on.stateComplete(peer));
     }

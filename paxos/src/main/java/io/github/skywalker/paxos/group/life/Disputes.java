@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.group.life;
 import com.google.common.collect.Maps;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Dispute;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
@@ -11,6 +12,7 @@ import io.github.skywalker.paxos.group.loop.ReplicaParts;
 import io.github.skywalker.paxos.group.status.DisputeCodec;
 import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.paxos.group.survey.ReplicaSurvey;
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.life.Evidence;
 import io.github.skywalker.paxos.runtime.GroupContext;
@@ -25,6 +27,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +43,8 @@ public final class Disputes {
 
   /** The longest wait for the begin of the named checkpoint. Its writing may take any time. */
   private static final long PATIENCE_NANOS = 10_000_000_000L;
+
+  private static final String STRANDED = "it lags, and no member has the log that it lacks";
 
   private static final Logger log = LoggerFactory.getLogger(Disputes.class);
 
@@ -138,7 +143,7 @@ public final class Disputes {
                 ? "No replica that answers has one. Start the others, or correct those that wait"
                 : "Name another node: one of " + context.labels().ofNodes(usable));
       } else if (!needsDecision(named, answers)) {
-        endWithoutEntry();
+        endWithoutEntry(ReplicaSurvey.read(answers).stranded().contains(node));
       } else if (parts.services().finalizedFormat() < FORMAT_WITH_DECISIONS) {
         conflict(
             "a decision needs the format of this release, and all states are kept until then."
@@ -149,8 +154,12 @@ public final class Disputes {
       }
     }
 
-    private void endWithoutEntry() {
-      if (before.node() == node) {
+    private void endWithoutEntry(boolean isStranded) {
+      if (before.node() == node && isStranded) {
+        conflict(
+            "%s is named already, but %s. Start the members that are down, or name another node",
+            label, STRANDED);
+      } else if (before.node() == node) {
         succeed();
       } else if (before.equals(Decision.NONE)) {
         conflict(
@@ -183,13 +192,12 @@ public final class Disputes {
       poll();
     }
 
+    private MachinesAsked.Builder question() {
+      return MachinesAsked.newBuilder().setNamed(node).setAfter(before.instance());
+    }
+
     private void poll() {
-      MachinesAsked question =
-          MachinesAsked.newBuilder()
-              .setSavesFrom(wanted)
-              .setNamed(node)
-              .setAfter(before.instance())
-              .build();
+      MachinesAsked question = question().setSavesFrom(wanted).build();
       survey.askWithSelf(isPinned ? saving : Set.of(node), question, this::polled);
     }
 
@@ -227,12 +235,50 @@ public final class Disputes {
       } else if (saved.getIsRunning() || now - deadline <= 0) {
         deadline = saved.getIsRunning() ? now + PATIENCE_NANOS : deadline;
         survey.pollLater(begunAt, this::poll);
+      } else if (named.getChosenUpTo() < wanted) {
+        refuse(STRANDED + ", or none has sent it");
       } else {
-        refuse(
-            named.getChosenUpTo() < wanted
-                ? "it lags, and no member has the log that it lacks, or none has sent it"
-                : "its checkpoint has not begun. It needs a majority of the members");
+        rescueOr(() -> refuse("its checkpoint has not begun. It needs a majority of the members"));
       }
+    }
+
+    /** Gives the named state to stranded members if no majority exists without them. Rule H24. */
+    private void rescueOr(Runnable otherwise) {
+      survey.ask(answers -> {
+        answers.put(context.node(), survey.describe().build());
+        if (hasEnded() || endIfDecided()) {
+          return;
+        }
+        List<Integer> members =
+            parts.view().membership().members().stream().map(Member::nodeId).toList();
+        List<Integer> voters =
+            members.stream().filter(each -> parts.factsOf(each).votes()).toList();
+        List<Integer> all = ReplicaSurvey.read(answers).stranded();
+        List<Integer> stranded = voters.stream().filter(all::contains).toList();
+        MachinesTold named = answers.get(node);
+        if (life.hasCheckpoints()
+            && named != null
+            && named.getGeneration() == generation
+            && !all.contains(node)
+            && Majority.isReached(voters.size(), members.size())
+            && !Majority.isReached(voters.size() - stranded.size(), members.size())) {
+          rescue(stranded);
+        } else {
+          otherwise.run();
+        }
+      });
+    }
+
+    private void rescue(List<Integer> stranded) {
+      survey.askWithSelf(
+          Stream.concat(Stream.of(node), stranded.stream()).toList(),
+          question().addAllStranded(stranded).build(),
+          _ ->
+              unavailable(
+                  "the decision needs the votes of the nodes %s, which lack a deleted part of the"
+                      + " log. They now fetch the state of %s, and keep their own in the directory"
+                      + " \"suspect\" of the group. Repeat the call",
+                  context.labels().ofNodes(stranded), label));
     }
 
     private void refuse(String reason) {
@@ -261,7 +307,8 @@ public final class Disputes {
       if (!endIfDecided()) {
         boolean isFenced = answer.status() == Status.CONFLICT;
         String reason = isFenced ? "the group has changed during the call" : answer.detail();
-        unavailable("the decision has not taken effect: %s. Repeat the call", reason);
+        rescueOr(
+            () -> unavailable("the decision has not taken effect: %s. Repeat the call", reason));
       }
     }
 

@@ -30,6 +30,7 @@ import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.MachinesAsked;
 import io.github.skywalker.proto.MachinesTold;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -303,6 +304,10 @@ public final class ReplicaSurvey {
   }
 
   private MachinesTold.Builder answer(MachinesAsked question) {
+    if (question.getStrandedCount() > 0) {
+      List<Integer> stranded = List.copyOf(question.getStrandedList());
+      life.step(on -> on.rescueAllowed(question.getNamed(), stranded, question.getAfter()));
+    }
     MachinesTold.Builder answer = describe().setId(question.getId());
     if (scheduler != null && question.getSavesFrom() > 0) {
       answer.setSaving(save(scheduler, question));

@@ -80,6 +80,11 @@ public final class Life {
   /** The timer that ends {@link LifeView#isPinned}; no ticket if nothing is pinned. */
   private long pin = Output.NO_TICKET;
 
+  private Rescue rescue = Rescue.NONE;
+
+  /** Whether a {@link Rescue} has replaced the own state, which is kept for an inspection. */
+  private boolean isRescued;
+
   /** The offer for which the state is deleted if the present survey allows it; null for none. */
   private @Nullable Offer claim;
 
@@ -190,6 +195,7 @@ public final class Life {
         rebuild != null && rebuild.keepsFiles(),
         state == State.REBUILDING && rebuild != null && rebuild.isRevocable(),
         pin != Output.NO_TICKET,
+        rescue,
         replayUpTo,
         dispute);
   }
@@ -576,6 +582,19 @@ public final class Life {
       }
     }
 
+    /** The entry that names a node needs the votes of replicas that no log can help. Rule H24. */
+    public void rescueAllowed(int named, List<Integer> stranded, long after) {
+      if (!dispute.decision().isInLog() || dispute.decision().instance() <= after) {
+        rescue = new Rescue(named, stranded, now.chosenUpTo());
+      }
+    }
+
+    /** The checkpoint of a {@link Rescue} is about to replace the state. */
+    public void rescued() {
+      Rare.reached("H24: a replica takes the named state before the decision");
+      isRescued = true;
+    }
+
     /** Only machines that begin from the named checkpoint pass this entry of the log. Rule H10. */
     public void decided(Decision entry) {
       boolean isNew = entry.supersedes(dispute.decision());
@@ -584,6 +603,7 @@ public final class Life {
         if (dispute.isOverruled()) {
           Rare.reached("H10: a decision overtakes the fetch of an earlier one");
         }
+        rescue = Rescue.NONE;
         pin = Output.NO_TICKET; // The entry of an overlapping call has no effect. Rule H9.
         setDispute(dispute.after(entry));
       } else if (dispute.isOverruled() && rebuild != null) {
@@ -598,6 +618,7 @@ public final class Life {
         overrule();
         proceed();
       }
+      isRescued = false;
     }
 
     /** Stores a changed dispute, and reports a new one. Rule H8. */
@@ -701,6 +722,9 @@ public final class Life {
       }
       Rebuild begun = rebuild != null && rebuild.isMarked() ? rebuild : repair(fault);
       begun.overrule(dispute.decision());
+      if (isRescued) {
+        begun.keepFormerSuspect();
+      }
       failure = null;
     }
 

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param keepsFiles whether new machines must get the files of the former ones
  * @param isRevocable whether an overruled state still exists, so that an operator can name it
  * @param isPinned whether the newest checkpoint must stay, because an operator names it. Rule H9.
+ * @param rescue the exception to rule H8 that a call for a decision has made. Rule H24.
  * @param replayUpTo the last chosen instance that the log held at the start
  */
 public record LifeView(
@@ -44,6 +45,7 @@ public record LifeView(
     boolean keepsFiles,
     boolean isRevocable,
     boolean isPinned,
+    Rescue rescue,
     long replayUpTo,
     DisputeState dispute) {
 
@@ -80,10 +82,12 @@ public record LifeView(
     return !dispute.isOpen() && !dispute.isOverruled();
   }
 
-  /** Like {@link #offersState()}, but the successor of a closing node gets any state. Rule H15. */
-  public boolean offersState(boolean isToSuccessor) {
+  /**
+   * Like {@link #offersState()}, but some nodes get any state that can be named. Rules H15, H24.
+   */
+  public boolean offersState(boolean isExempt) {
     boolean hasOwn = !dispute.isOverruled() || (isRevocable && dispute.decision().isInLog());
-    return isToSuccessor ? hasOwn : offersState();
+    return isExempt ? hasOwn : offersState();
   }
 
   /**

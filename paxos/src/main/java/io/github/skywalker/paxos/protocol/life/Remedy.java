@@ -22,7 +22,8 @@ public enum Remedy {
           + " failed-command GROUP\" shows a command that throws"),
   AWAIT_NAMED_STATE(
       "The members wait for the state that a decision has named. If its node is down, start it. If"
-          + " that state is lost, name another one with \"skywalker resolve-dispute GROUP NODE\""),
+          + " that state is lost or does not catch up, name another one with \"skywalker"
+          + " resolve-dispute GROUP NODE\""),
   RECOVER_GROUP(
       "The missing members are not expected to return. Start their nodes, or run"
           + " \"skywalker recover-group\""),
@@ -43,18 +44,29 @@ public enum Remedy {
    * @param hasCatalog false if a managed node reaches no majority of the catalog
    */
   public static Remedy of(GroupFacts group, boolean hasCatalog) {
+    return of(group, hasCatalog, 0);
+  }
+
+  /**
+   * Like {@link #of(GroupFacts, boolean)}, on a node that knows the instance of the last decision.
+   * The named replica serves and offers nothing before it, and may lack the log that leads there.
+   */
+  public static Remedy of(GroupFacts group, boolean hasCatalog, long decidedAt) {
     if (group.members().isEmpty()) {
       return NONE;
     } else if (group.hasMajority()) {
+      boolean isAwaited = group.has(each -> each.copy().condition() == StateCondition.OVERRULED);
+      long needed = isAwaited ? decidedAt : 0;
       if (group.has(ReplicaFacts::canBeNamed)) {
         return NAME_STATE;
-      } else if (group.has(each -> each.works() && each.hasState())) {
+      } else if (group.has(
+          each -> each.works() && each.hasState() && each.chosenUpTo() >= needed)) {
         return NONE;
       } else if (group.has(each -> each.hasState() && each.hasStopped())) {
         return CORRECT_MACHINE;
       } else if (group.has(each -> !each.isWitness() && isComing(each))) {
         return NONE;
-      } else if (group.has(each -> each.copy().condition() == StateCondition.OVERRULED)) {
+      } else if (isAwaited) {
         return AWAIT_NAMED_STATE;
       }
     } else if (group.most(each -> each.votes() || isComing(each))) {

@@ -155,6 +155,16 @@ public record Survey(SortedMap<Integer, Answer> answers) {
         : told;
   }
 
+  /** Returns the replicas that lag, and whose next instance is in none of the answering logs. */
+  public List<Integer> stranded() {
+    return nodes(its ->
+        !nodes(each -> each.chosenUpTo > its.chosenUpTo).isEmpty() && !hasLogAfter(its.chosenUpTo));
+  }
+
+  private boolean hasLogAfter(long instance) {
+    return !nodes(each -> each.deletedUpTo <= instance && each.chosenUpTo > instance).isEmpty();
+  }
+
   /**
    * Returns whether another replica may keep the log that a node needs, because it has waited.
    *
@@ -166,7 +176,6 @@ public record Survey(SortedMap<Integer, Answer> answers) {
     long held = Math.max(from - 1, its == null ? 0 : its.chosenUpTo);
     long heard = heard(self, members) + (its == null && members.contains(node) ? 1 : 0);
     return storedWaitOf(node, own) > 0
-        && (!Majority.isReached(heard, members.size())
-            || !nodes(each -> each.deletedUpTo <= held && each.chosenUpTo > held).isEmpty());
+        && (!Majority.isReached(heard, members.size()) || hasLogAfter(held));
   }
 }
