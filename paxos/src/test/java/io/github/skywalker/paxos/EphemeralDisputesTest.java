@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -411,6 +412,25 @@ final class EphemeralDisputesTest {
     lab.await(3, State.SERVING);
     lab.await(1, State.SERVING);
     assertEquals(21, lab.read(1));
+  }
+
+  @Test
+  void aCorrectedNodeExecutesTheLogIfTheNamedReplicaWaitsAndHasNoCheckpoint() throws IOException {
+    lab.close();
+    lab = FaultyCounters.ephemeralWithWholeLogs(lab.cluster.dataDirectory(0).resolve("second"));
+    lab.throwing.addAll(List.of(1, 2));
+    lab.cluster.node(0).group("g").propose("bad".getBytes(UTF_8)).join();
+    List.of(1, 2).forEach(place -> lab.await(place, State.WAITING));
+    lab.cluster.worlds.get(0).loses = Envelope::hasPiece;
+    assertEquals(Status.OK, lab.resolve(0, 0).status());
+    lab.await(1, State.REBUILDING);
+    assertEquals(Status.OK, lab.resolve(0, 1).status());
+    lab.await(1, State.WAITING);
+
+    startAndAwait(3);
+
+    lab.await(0, State.SERVING);
+    assertEquals(1, lab.read(0));
   }
 
   @Test

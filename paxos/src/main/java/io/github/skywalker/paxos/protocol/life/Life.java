@@ -908,6 +908,9 @@ public final class Life {
         if (!keepsWaiting(wait, survey)) {
           return;
         }
+      } else if (rebuild != null && rebuild.executesLogInstead(survey, skips, now)) {
+        stepBegan();
+        return;
       } else if (rebuild != null) {
         rebuild.ask(survey, dispute, now);
         polls.handOver(survey, now);

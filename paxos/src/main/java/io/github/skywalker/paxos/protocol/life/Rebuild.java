@@ -70,6 +70,9 @@ final class Rebuild {
   /** The decision whose state is fetched; null if there is none. */
   private @Nullable Decision decision;
 
+  /** Whether the decision names the start of the log, and the named replica waits at a command. */
+  private boolean mayExecuteLog;
+
   /** Whether a checkpoint of another node is complete, and may be on the disk. */
   private boolean hasArrival;
 
@@ -189,6 +192,7 @@ final class Rebuild {
   void overrule(Decision last) {
     if (setup.hasCheckpoints()) {
       decision = last;
+      mayExecuteLog = false;
       mustSettle = true; // A later checkpoint of this replica would hide the named one.
       unstoredMark = mark; // An abandoned adoption may have deleted it.
     } else {
@@ -268,7 +272,7 @@ final class Rebuild {
         && decision.isInLog()
         && isOnlyOverruled()
         && decision.admits(newest, now.checksum())
-        && (newest > 0 || decision.node() == setup.node())
+        && (newest > 0 || decision.node() == setup.node() || mayExecuteLog)
         && logContinues(newest, skips, now);
   }
 
@@ -322,6 +326,30 @@ final class Rebuild {
       int node = sources.get(requests++ / REQUESTS_PER_NODE % sources.size());
       out.add(new LifeEffect.AskForState(node, wanted));
     }
+  }
+
+  /**
+   * Begins from the start of the log if the named replica has done so, and waits. It has no
+   * checkpoint to offer, and the machines of this node may be corrected. Rule H10.
+   *
+   * @return whether another step has begun
+   */
+  boolean executesLogInstead(Survey survey, Skips skips, Situation now) {
+    Survey.Answer named = decision == null ? null : survey.answers().get(decision.node());
+    mayExecuteLog =
+        named != null
+            && named.waitsAfter(0)
+            && !named.isInDispute()
+            && named.dispute().decision().equals(decision)
+            && step == Step.FETCHING
+            && setup.origin() == Setup.Origin.TYPE
+            && survey.nodes(this::isSource).isEmpty();
+    if (mayExecuteLog && hasNamedCheckpoint(skips, now)) {
+      Rare.reached("H10: a replica executes the log in place of the named one");
+      advance(skips, now);
+      return true;
+    }
+    return false;
   }
 
   /** A replica that waits writes no checkpoint, but may have the named one. */
