@@ -52,7 +52,7 @@ public final class Mover {
     long setAt;
 
     /** When the last goal was set that the target has reached; null before the first one. */
-    @Nullable Long reachedOneOf;
+    volatile @Nullable Long reachedOneOf;
 
     /** The last instance that the machines of this node had executed when it first saw the move. */
     final long executed;
@@ -65,6 +65,12 @@ public final class Mover {
       this.executed = executed;
       this.instance = instance;
       this.setAt = now;
+    }
+
+    /** Whether the target has all values that were chosen at a time. Thread: any. */
+    boolean isReachedFor(long time) {
+      Long reached = reachedOneOf;
+      return reached != null && reached - time >= 0;
     }
   }
 
@@ -202,7 +208,7 @@ public final class Mover {
       goal.instance = chosen;
       goal.setAt = now;
     }
-    return vote && goal.reachedOneOf != null && now - goal.reachedOneOf <= view.leaseNanos();
+    return vote && goal.isReachedFor(now - view.leaseNanos());
   }
 
   private void change(CatalogGroup row, Group group, Membership membership) {
@@ -234,8 +240,15 @@ public final class Mover {
     tasks.runIf(
         group.id(),
         "Changing the members",
-        () -> confirm(move, group, membership),
+        () ->
+            confirm(move, group, membership) // This can take long, and the target can fall behind.
+                .thenApply(isSafe -> isSafe && (!force || isStillReached(goal))),
         () -> call(done -> group.changeMembership(move.getVersion(), steps, force, done)));
+  }
+
+  /** Thread: any. */
+  private boolean isStillReached(@Nullable Goal goal) {
+    return goal != null && goal.isReachedFor(view.now() - view.leaseNanos());
   }
 
   /** Heartbeats may be old. A former member of the catalog keeps its replica. Rule I6. */
