@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupType;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MachineSupplier;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.StateMachine;
@@ -391,10 +392,17 @@ final class MixedRun {
       return unanswered != null
           ? unanswered
           : releases.groups().stream()
-              .map(releases::missingState)
+              .map(group -> hasMaster(group) ? releases.missingState(group) : "a master")
               .filter(Objects::nonNull)
               .findFirst()
               .orElse(null);
     });
+  }
+
+  /** Only a master proves that no vote from before a restart waits to be chosen. */
+  private boolean hasMaster(ReferenceExecution group) {
+    return script.hosts.stream()
+        .flatMap(host -> Script.node(host).replica(group.group().group()).stream())
+        .anyMatch(LocalReplica::isMaster);
   }
 }
