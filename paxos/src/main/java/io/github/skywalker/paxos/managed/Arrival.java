@@ -136,6 +136,9 @@ final class Arrival {
     }
     boolean hasMachines = isEphemeral && !view.isWitness(view.self());
     String ofTrials = hasMachines ? trials.check(now - waitingSince >= settlingNanos, now) : null;
+    if (ofTrials != null) { // A group may recover while nobody looks at it.
+      brokenSince.clear();
+    }
     String obstacle = ofTrials != null ? ofTrials : findAwaitedGroup(now);
     if (obstacle != null) {
       reason = obstacle;
