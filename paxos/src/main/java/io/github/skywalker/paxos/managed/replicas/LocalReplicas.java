@@ -31,7 +31,9 @@ import io.github.skywalker.proto.ReplicaFailure;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.OptionNames;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
@@ -87,6 +89,12 @@ public final class LocalReplicas {
    */
   private final Set<Integer> followed = ConcurrentHashMap.newKeySet();
 
+  /**
+   * The end of the time in which the master of each group may still make this node a member, for a
+   * move that the catalog has cancelled. Rule G3.
+   */
+  private final Map<Integer, Long> targetUntil = new HashMap<>();
+
   public LocalReplicas(
       ClusterView view,
       HostedGroups groups,
@@ -132,6 +140,7 @@ public final class LocalReplicas {
     }
     CatalogState state = view.catalog();
     SortedSet<Integer> ids = new TreeSet<>(unsettled.nextRound());
+    targetUntil.values().removeIf(until -> now - until >= 0);
     ids.addAll(tasks.failures().tailMap(0).keySet());
     ids.addAll(unchecked);
 
@@ -213,6 +222,9 @@ public final class LocalReplicas {
     CatalogGroup row = state.group(id);
     Group group = view.local(id);
     boolean isFirstCheck = unchecked.remove(id);
+    if (row != null && Members.addedBy(row.getMove()).contains(view.self())) {
+      targetUntil.put(id, now + 2 * view.leaseNanos());
+    }
     boolean isDeleted = state.isDeleted(id) && groups.contains(id);
     // Read after the deletion, since a recovery adds its group first.
     CatalogGroup recovery = isDeleted ? state.recoveryOf(id) : null;
@@ -357,6 +369,7 @@ public final class LocalReplicas {
     int self = view.self();
     return row.getId() != Catalog.GROUP
         && !wants(row)
+        && !targetUntil.containsKey(row.getId())
         && !replica.membership().contains(self)
         && !replica.needs(self);
   }
