@@ -80,6 +80,9 @@ public final class Life {
   /** The timer that ends {@link LifeView#isPinned}; no ticket if nothing is pinned. */
   private long pin = Output.NO_TICKET;
 
+  /** The last decision of a survey. An empty replica does not store it before its entry. */
+  private Decision heard = Decision.NONE;
+
   private Rescue rescue = Rescue.NONE;
 
   /** Whether a {@link Rescue} has replaced the own state, which is kept for an inspection. */
@@ -555,7 +558,10 @@ public final class Life {
       if (its.supersedes(dispute.decision())) {
         heardOf(its);
       }
-      follow(dispute.merged(told, setup.node(), skips));
+      heard = its.supersedes(heard) ? its : heard;
+      // Empty replicas would otherwise pass a settled dispute back and forth.
+      DisputeState next = dispute.merged(told, setup.node(), skips);
+      follow(isEmpty() ? next.settledBy(heard) : next);
     }
 
     /** A replica in dispute takes no checkpoint, and so may never reach the entry. Rule H10. */
