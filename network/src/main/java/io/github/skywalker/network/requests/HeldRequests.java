@@ -486,6 +486,10 @@ final class HeldRequests {
    */
   synchronized void close(String why) {
     closed = why;
+    ProposeResult result = ProposeResult.of(Status.UNAVAILABLE, why);
+    for (OfShards waiting : shards.values()) {
+      takeProposals(waiting, any -> true, held -> end(held.proposal, result));
+    }
     for (GroupKey key : List.copyOf(queues.keySet())) {
       int id = key.hasId() ? key.id() : groups.lastIdOf(key.name());
       if (id != KnownGroups.NO_ID && groups.knows(id)) {
@@ -494,7 +498,7 @@ final class HeldRequests {
     }
     List<Held> all = queues.values().stream().flatMap(ArrayDeque::stream).toList();
     queues.clear();
-    all.forEach(each -> each.proposal.end(ProposeResult.of(Status.UNAVAILABLE, why)));
+    all.forEach(each -> each.proposal.end(result));
     loop.execute(() -> report(all));
     leaveCluster(why);
   }

@@ -213,6 +213,18 @@ final class RequestSenderTest {
   }
 
   @Test
+  void aCloseEndsANameBeforeItsLaterIdThatWaitsBehindAProposalByKey() {
+    isSilent = true;
+    sender.proposeByKey("s", 0, new byte[1], ProposeOptions.DEFAULT, ofSeconds(1), result -> {});
+    propose(BY_NAME, BY_ID);
+
+    sender.close("closed");
+    loop.run();
+
+    assertEquals(List.of("1 UNAVAILABLE", "2 UNAVAILABLE"), results);
+  }
+
+  @Test
   void withoutTheCatalogANameGetsItsLastIdAfterHalfOfTheTimeout() {
     isKnown = true;
     isOld = true;
