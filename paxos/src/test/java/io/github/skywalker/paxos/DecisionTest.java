@@ -745,37 +745,72 @@ final class DecisionTest {
     }
   }
 
-  /** Place 1 has no memory for votes above a gap, and in the dispute it gets no checkpoint. */
+  /**
+   * Stops place 0 in a dispute. Place 1 has no memory for votes above a gap, and in the dispute it
+   * gets no checkpoint. Its state is from before instance 10.
+   */
+  private static HookedWorld strandSecond(FaultyCounters lab, boolean waits) throws IOException {
+    lab.write("bad", 1);
+    lab.awaitCounts(1, 1, 1);
+    lab.cluster.node(1).control().local().checkpoint(lab.group).join();
+    lab.write("bad", 1);
+    lab.awaitCounts(2, 2, 2);
+    lab.cluster.stop(1);
+    lab.write("x", 98);
+    lab.beginDispute(0, FaultyCounters.DIGEST_INSTANCES);
+    lab.cluster.stop(0);
+    HookedWorld world = new HookedWorld();
+    world.lagBytes = 0;
+    lab.cluster.worlds.put(1, world);
+    lab.throwing.addAll(waits ? Set.of(1) : Set.of());
+    lab.start(1);
+    lab.await(1, waits ? State.WAITING : State.DISPUTED);
+    return world;
+  }
+
+  private static void rescueSecond(FaultyCounters lab, int through) {
+    String answer = lab.resolve(through, 2).detail();
+    assertTrue(answer.contains("They now fetch the state"), answer);
+    Wait.seconds(30).until(() -> lab.report(1).checkpointInstance() > 90);
+  }
+
+  private static void assertSecondKeepsItsState(FaultyCounters lab) throws IOException {
+    Path group = lab.cluster.dataDirectory(1).resolve("groups/" + lab.group);
+    byte[] manifest = Files.readAllBytes(group.resolve("suspect-stranded/manifest"));
+    assertTrue(CheckpointManifest.decode(manifest).instance() < 10);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aMemberThatNoLogCanHelpTakesTheNamedStateIfTheDecisionNeedsItsVote(boolean waits)
       throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory)) {
-      lab.write("bad", 1);
-      lab.awaitCounts(1, 1, 1);
-      lab.cluster.node(1).control().local().checkpoint(lab.group).join();
-      long own = lab.report(1).checkpointInstance();
-      lab.write("bad", 1);
-      lab.awaitCounts(2, 2, 2);
-      lab.cluster.stop(1);
-      lab.write("x", 98);
-      lab.beginDispute(0, FaultyCounters.DIGEST_INSTANCES);
-      lab.cluster.stop(0);
-      HookedWorld world = new HookedWorld();
-      world.lagBytes = 0;
-      lab.cluster.worlds.put(1, world);
-      lab.throwing.addAll(waits ? Set.of(1) : Set.of());
-      lab.start(1);
-      lab.await(1, waits ? State.WAITING : State.DISPUTED);
+      strandSecond(lab, waits);
 
-      ControlResult first = lab.resolve(2, 2);
-      assertTrue(first.detail().contains("They now fetch the state"), first.detail());
-      Wait.seconds(30).until(() -> lab.report(1).checkpointInstance() > own + 90);
+      rescueSecond(lab, 2);
       assertEquals(Status.OK, lab.resolve(2, 2).status());
+
       lab.await(1, State.SERVING);
       assertEquals(110, lab.read(1));
-      Path kept = lab.cluster.dataDirectory(1).resolve("groups/" + lab.group + "/suspect/manifest");
-      assertTrue(CheckpointManifest.decode(Files.readAllBytes(kept)).instance() < own + 90);
+      assertSecondKeepsItsState(lab);
+    }
+  }
+
+  @Test
+  void theStateOfAStrandedMemberOutlastsARestartAndTheDecision() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      HookedWorld world = strandSecond(lab, false);
+      world.loses = message -> message.getGroup() == lab.group && message.hasForward();
+      rescueSecond(lab, 1);
+      lab.hook(1);
+      lab.doubling.add(0); // Its log must yield another state than that of place 2 again.
+      lab.start(0);
+      lab.await(0, State.DISPUTED);
+
+      assertEquals(Status.OK, lab.resolve(2, 0).status());
+
+      awaitRepair(lab, 1);
+      assertSecondKeepsItsState(lab);
     }
   }
 

@@ -136,7 +136,7 @@ public final class GroupCheckpoints {
     }
     for (String name : disk.list(directory())) {
       markers.listed(name);
-      if (name.equals(SuspectState.DIRECTORY)) {
+      if (SuspectState.DIRECTORIES.contains(name)) {
         suspect.setExists(true);
       }
       long sealed = instanceOf(SEALED, name);

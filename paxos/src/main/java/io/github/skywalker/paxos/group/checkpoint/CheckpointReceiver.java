@@ -8,7 +8,6 @@ import io.github.skywalker.paxos.group.status.LifeLoop;
 import io.github.skywalker.paxos.group.status.ReplicaStatus;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
-import io.github.skywalker.paxos.protocol.life.Life;
 import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.storage.LogStore;
@@ -102,9 +101,6 @@ public record CheckpointReceiver(
 
   /** Called before a complete checkpoint becomes durable, which {@link #accepts} can still stop. */
   void completed(int peer) {
-    if (isRescuedBy(peer)) {
-      life.stepAtOnce(Life.Transition::rescued);
-    }
     if (life.view().dispute().isOverruled()) {
       life.stepAtOnce(on -> on.stateComplete(peer));
     }

@@ -168,8 +168,8 @@ public final class Disputes {
       } else {
         conflict(
             "there is nothing left to decide: %s has the state of %s, which the last decision has"
-                + " named. If that decision has replaced its state, its former checkpoint is in the"
-                + " directory \"suspect\" of the group",
+                + " named. If that decision has replaced its state, its former checkpoint is in a"
+                + " directory \"suspect*\" of the group",
             label, labelOf(before.node()));
       }
     }
@@ -277,7 +277,7 @@ public final class Disputes {
               unavailable(
                   "the decision needs the votes of the nodes %s, which lack a deleted part of the"
                       + " log. They now fetch the state of %s, and keep their own in the directory"
-                      + " \"suspect\" of the group. Repeat the call",
+                      + " \"suspect-stranded\" of the group. Repeat the call",
                   context.labels().ofNodes(stranded), label));
     }
 

@@ -85,9 +85,6 @@ public final class Life {
 
   private Rescue rescue = Rescue.NONE;
 
-  /** Whether a {@link Rescue} has replaced the own state, which is kept for an inspection. */
-  private boolean isRescued;
-
   /** The offer for which the state is deleted if the present survey allows it; null for none. */
   private @Nullable Offer claim;
 
@@ -595,12 +592,6 @@ public final class Life {
       }
     }
 
-    /** The checkpoint of a {@link Rescue} is about to replace the state. */
-    public void rescued() {
-      Rare.reached("H24: a replica takes the named state before the decision");
-      isRescued = true;
-    }
-
     /** Only machines that begin from the named checkpoint pass this entry of the log. Rule H10. */
     public void decided(Decision entry) {
       boolean isNew = entry.supersedes(dispute.decision());
@@ -624,7 +615,6 @@ public final class Life {
         overrule();
         proceed();
       }
-      isRescued = false;
     }
 
     /** Stores a changed dispute, and reports a new one. Rule H8. */
@@ -728,9 +718,6 @@ public final class Life {
       }
       Rebuild begun = rebuild != null && rebuild.isMarked() ? rebuild : repair(fault);
       begun.overrule(dispute.decision());
-      if (isRescued) {
-        begun.keepFormerSuspect();
-      }
       failure = null;
     }
 

@@ -200,11 +200,6 @@ final class Rebuild {
     }
   }
 
-  /** Notes that the directory for an inspection has the own state already. Rule H24. */
-  void keepFormerSuspect() {
-    mustKeepSuspect = false;
-  }
-
   /** Notes that the checkpoint of another node is about to become durable. */
   void admit() {
     hasArrival = true;
