@@ -408,8 +408,9 @@ public interface ClusterControl {
    *     Status#CONFLICT} if there is nothing to decide, another call has named another node, the
    *     named replica is empty or its machines have stopped, or the upgrade from 0.8.0 is not
    *     finalized. {@link Status#UNAVAILABLE} if that replica does not answer, lags or cannot write
-   *     the checkpoint, or if the group has no majority. {@link Status#INVALID_NODE} if the named
-   *     node is no full member, and has no running replica.
+   *     the checkpoint, if the members change during the call, or if the group has no majority. In
+   *     the last case, the decision can still take effect later. {@link Status#INVALID_NODE} if the
+   *     named node is no full member, and has no running replica.
    */
   CompletableFuture<ControlResult> resolveDispute(int group, int nodeId);
 

@@ -13,6 +13,7 @@ import io.github.skywalker.api.GroupReport.State;
 import io.github.skywalker.api.HistoryPage;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
+import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.backup.ManagedRestore;
@@ -330,6 +331,53 @@ final class DecisionTest {
       assertEquals(Status.CONFLICT, delayed.join().status());
       lab.write("x", 1);
       lab.awaitCounts(13, 13, 13);
+    }
+  }
+
+  @Test
+  void anEntryThatIsDelayedBeyondAChangeOfTheMembersHasNoEffect() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      HookedWorld late = lab.hook(1);
+      lab.moveMasterTo(0);
+      outvoteThird(lab);
+      late.loses = message -> message.getGroup() == lab.group && message.hasForward();
+      var delayed = lab.cluster.node(1).control().resolveDispute(lab.group, lab.cluster.id(2));
+      VirtualBed.pass(Duration.ofMillis(500));
+      List<MembershipChange> removal = List.of(new MembershipChange.Remove(lab.cluster.id(2)));
+      ClusterControl control = lab.cluster.node(0).control();
+      assertEquals(
+          Status.OK, control.changeMembership(lab.group, 0, removal, true).join().status());
+
+      late.loses = message -> false;
+
+      assertTrue(delayed.join().detail().contains("has no effect"), delayed.join().detail());
+      assertEquals(24, lab.read(0));
+      assertEquals(Status.OK, lab.resolve(1, 0).status());
+    }
+  }
+
+  @Test
+  void callsWithoutAMajorityAreBoundedAndCanTakeEffectWhenItReturns() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      lab.groupOptions = options -> options.maxPendingProposals(1);
+      HookedWorld world = lab.hook(0);
+      lab.moveMasterTo(0);
+      lab.doubling.add(1);
+      lab.write("x", 12);
+      lab.await(1, State.DISPUTED);
+      lab.awaitCounts(12, 24, 12);
+      lab.doubling.clear();
+      world.loses = message -> message.getGroup() == lab.group && message.hasAccept();
+
+      String timedOut = lab.resolve(0, 1).detail();
+      assertTrue(timedOut.contains("is not in the log yet"), timedOut);
+      String refused = lab.resolve(0, 1).detail();
+      assertTrue(refused.contains("maxPendingProposals"), refused);
+
+      world.loses = message -> false;
+      lab.awaitCounts(24, 24, 24);
+      lab.beginDispute(2, 12);
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
     }
   }
 

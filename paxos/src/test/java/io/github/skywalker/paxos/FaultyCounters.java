@@ -9,6 +9,7 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.HistorySource;
 import io.github.skywalker.api.LocalReplica;
@@ -28,6 +29,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +73,9 @@ final class FaultyCounters implements AutoCloseable {
 
   /** Whether the machines note each count in the history, with the key {@link #COUNT}. */
   boolean hasHistory;
+
+  /** Changes the options of the group at the next start of a node. */
+  Consumer<GroupOptions.Builder> groupOptions = _ -> {};
 
   final ManagedCluster cluster;
   final VirtualClient client;
@@ -243,6 +248,7 @@ final class FaultyCounters implements AutoCloseable {
                           .checkpointInstances(40)
                           .keptCheckpoints(1)
                           .keptInstances(keptInstances);
+                      groupOptions.accept(options);
                     });
     cluster.start(place);
   }

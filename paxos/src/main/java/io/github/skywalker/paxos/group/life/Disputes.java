@@ -305,10 +305,11 @@ public final class Disputes {
     /** The machines may have stopped, so the result of the proposal does not tell its verdict. */
     private void proposed(ProposeResult answer) {
       if (!endIfDecided()) {
-        boolean isFenced = answer.status() == Status.CONFLICT;
-        String reason = isFenced ? "the group has changed during the call" : answer.detail();
-        rescueOr(
-            () -> unavailable("the decision has not taken effect: %s. Repeat the call", reason));
+        String outcome =
+            answer.status() == Status.CONFLICT
+                ? "has no effect, because the group has changed during the call"
+                : "is not in the log yet: " + answer.detail();
+        rescueOr(() -> unavailable("the decision %s. Repeat the call", outcome));
       }
     }
 
