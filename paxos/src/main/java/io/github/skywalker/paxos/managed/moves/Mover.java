@@ -124,6 +124,15 @@ public final class Mover {
     }
   }
 
+  /** Follows the progress of a target while a step of its group runs. */
+  public void watch(int id, long now) {
+    CatalogGroup row = goals.containsKey(id) ? view.catalog().group(id) : null;
+    Group group = row == null ? null : view.local(id);
+    if (row != null && group != null) {
+      var _ = isReady(row, group, now);
+    }
+  }
+
   /** Whether the target still fetches the disputed state of a closing node with time. Rule H15. */
   private boolean awaitsInheritance(CatalogMove move) {
     CatalogNode from = view.catalog().node(move.getFrom());

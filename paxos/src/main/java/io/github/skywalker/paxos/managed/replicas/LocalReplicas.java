@@ -145,7 +145,9 @@ public final class LocalReplicas {
     ids.addAll(unchecked);
 
     for (int id : ids) {
-      if (!tasks.isBusy(id)) {
+      if (tasks.isBusy(id)) {
+        mover.watch(id, now);
+      } else {
         check(state, id, now);
         if (tasks.isBusy(id)) {
           unsettled.changed(id);
