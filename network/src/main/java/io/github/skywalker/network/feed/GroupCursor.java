@@ -136,6 +136,9 @@ final class GroupCursor {
         answer -> {
           if (answer.getIsReplaced()) {
             requireNonNull(reader.consumer).replaced();
+          } else if (answer.getNextClaim() != 0) { // Rule O18.
+            question.getClaimBuilder().setSince(answer.getNextClaim());
+            call(question, then);
           } else if (!isStopped) {
             then.accept(answer);
           }

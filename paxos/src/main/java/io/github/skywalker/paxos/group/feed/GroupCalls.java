@@ -196,22 +196,23 @@ public final class GroupCalls {
 
   private CompletableFuture<FeedAnswer> register(ConsumerPosition first) {
     return read(() -> feed.rowOf(first.getName()))
-        .thenCompose(stored ->
-            stored.hasPosition()
-                    && (first.getHistory() == 0 || stored.getHistory() != 0)
-                    && (first.getOwner() == 0 || stored.getOwner() != 0)
-                    && !first.hasClaim()
-                ? CompletableFuture.completedFuture(consumer(first))
-                : store(numbered(first, stored)));
+        .thenCompose(stored -> {
+          if (first.hasClaim() && first.getClaim().getSince() == 0) {
+            return CompletableFuture.completedFuture(nextClaim(stored));
+          }
+          return stored.hasPosition()
+                  && (first.getHistory() == 0 || stored.getHistory() != 0)
+                  && (first.getOwner() == 0 || stored.getOwner() != 0)
+                  && !first.hasClaim()
+              ? CompletableFuture.completedFuture(consumer(first))
+              : store(first);
+        });
   }
 
-  /** The number is fixed before the proposal, so that a late attempt replaces no newer claim. */
-  private ConsumerPosition numbered(ConsumerPosition first, ConsumerPosition stored) {
-    if (!first.hasClaim() || first.getClaim().getSince() != 0) {
-      return first;
-    }
+  /** The subscriber sends the number itself, so a late copy of its call replaces no newer claim. */
+  private FeedAnswer nextClaim(ConsumerPosition stored) {
     long since = Math.max(stored.getClaim().getSince() + 1, group.clock().wallMillis());
-    return first.toBuilder().setClaim(first.getClaim().toBuilder().setSince(since)).build();
+    return FeedAnswer.newBuilder().setNextClaim(since).build();
   }
 
   private CompletableFuture<FeedAnswer> store(ConsumerPosition first) {
