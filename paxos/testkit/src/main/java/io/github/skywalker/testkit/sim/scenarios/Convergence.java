@@ -23,6 +23,7 @@ import io.github.skywalker.testkit.sim.world.Script;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -191,10 +192,7 @@ final class Convergence {
         operator.create(host, group);
         return "the creation of " + group.name;
       } else if (group.isDeleted && layout.group(group.name).isPresent()) {
-        operator.delete(
-            host,
-            group,
-            layout.group(group.name).get().id()); // A late repetition may have created it again.
+        delete(host, group, layout.group(group.name).get());
         return "the deletion of " + group.name;
       } else if (!group.isDeleted && layout.group(group.name).isEmpty()) {
         return group.name;
@@ -323,6 +321,22 @@ final class Convergence {
             ? null
             : "silence, after " + idle.lastActivity());
     idle.watch((node, group) -> false);
+  }
+
+  /** Deletes a group again. After the loss of its majority, the refusal names another call. */
+  private void delete(Host host, CatalogOperator.Created group, Layout.Group listed) {
+    List<Integer> lost = new ArrayList<>(Evenness.members(listed));
+    lost.removeAll(managed.survivors());
+    GroupOracle known = oracle.group(listed.id());
+    if (known != null && 2 * lost.size() >= listed.replicas().size()) {
+      known.end();
+      operator.call(
+          host,
+          "delete lost",
+          node -> node.control().catalog().deleteLostGroup(group.name, Set.copyOf(lost)));
+    } else {
+      operator.delete(host, group, listed.id()); // A late repetition may have created it again.
+    }
   }
 
   /** Checks all memberships that a group has had. Rule W6. */
