@@ -21,7 +21,6 @@ import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.util.Checksum;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Invariant;
-import io.github.skywalker.util.Rare;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.Objects;
@@ -391,7 +390,6 @@ public final class CheckpointFetcher {
     sealing.execute(() -> {
       try {
         if (keepsSuspect) {
-          Rare.reached("H24: a replica takes the named state before the decision");
           checkpoints.suspect().keepStranded();
         }
         boolean whole = complete.seal();

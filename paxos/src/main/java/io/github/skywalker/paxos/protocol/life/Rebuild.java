@@ -340,7 +340,6 @@ final class Rebuild {
             && setup.origin() == Setup.Origin.TYPE
             && survey.nodes(this::isSource).isEmpty();
     if (mayExecuteLog && hasNamedCheckpoint(skips, now)) {
-      Rare.reached("H10: a replica executes the log in place of the named one");
       advance(skips, now);
       return true;
     }
