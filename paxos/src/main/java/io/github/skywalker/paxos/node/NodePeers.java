@@ -144,7 +144,7 @@ public final class NodePeers {
               calls,
               directory,
               Collections2.transform(groups, Group::readOnly),
-              node -> catalog.get().hasLostState(node, true));
+              node -> catalog.get().hasLostState(node, true) || catalog.get().isRemoved(node));
       this.sending =
           new PacedQueue(loops.slowTasks(), clock, loops.work(), options.catchUpBytesPerSecond());
       this.comparison =

@@ -34,6 +34,11 @@ public interface CatalogFacts {
     return !isMember;
   }
 
+  /** Returns whether the cluster has removed a node. Replicas that lag may still list it. */
+  default boolean isRemoved(int node) {
+    return false;
+  }
+
   /**
    * Returns the closing ephemeral node whose place a node takes in a group; 0 if there is none.
    * Rule H15.

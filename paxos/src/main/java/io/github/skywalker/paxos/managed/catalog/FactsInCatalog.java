@@ -33,9 +33,13 @@ public record FactsInCatalog(ClusterView view, IntConsumer sealed) implements Ca
   public boolean hasLostState(int node, boolean isMember) {
     CatalogNode row = view.catalog().node(node);
     return row != null
-        && (row.getState() == CatalogNode.State.LOST
-            || row.getState() == CatalogNode.State.REMOVED
-            || (row.getEphemeral() && !view.isUp(node)));
+        && (row.getState() == CatalogNode.State.LOST || (row.getEphemeral() && !view.isUp(node)));
+  }
+
+  @Override
+  public boolean isRemoved(int node) {
+    CatalogNode row = view.catalog().node(node);
+    return row != null && row.getState() == CatalogNode.State.REMOVED;
   }
 
   @Override
