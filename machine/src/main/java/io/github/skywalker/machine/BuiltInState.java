@@ -1,11 +1,9 @@
 package io.github.skywalker.machine;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
-import io.github.skywalker.proto.DisputeRecord;
 import io.github.skywalker.util.Invariant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -252,12 +250,8 @@ public final class BuiltInState {
    * be deleted. So a decision counts only if its call has seen the last of both. Rule H9.
    */
   private Verdict decide(Entry entry) {
-    try {
-      long seenUpTo = DisputeRecord.Decided.parseFrom(entry.payload()).getAfter();
-      if (seenUpTo < Math.max(decidedAt, membership.version())) {
-        return Verdict.FENCED;
-      }
-    } catch (InvalidProtocolBufferException malformed) {
+    if (entry.length() < Long.BYTES
+        || entry.payload().getLong() < Math.max(decidedAt, membership.version())) {
       return Verdict.FENCED;
     }
     decidedAt = executedUpTo;

@@ -72,7 +72,8 @@ public record Entry(
   public static final int SKIP = 8;
 
   /**
-   * The id of an entry that names the right state in a dispute. No machine executes it. Rule H9.
+   * The id of an entry that names the right state in a dispute. No machine executes it. The first 8
+   * bytes of its payload are the last instance that its call has seen. Rule H9.
    */
   public static final int DECISION = 9;
 

@@ -295,11 +295,10 @@ public final class Disputes {
           life.hasCheckpoints() ? isPinned && digest == null : checkpoint == 0,
           "A decision names a checkpoint that may be replaced");
       Decision entry = new Decision(0, node, checkpoint, checksum, digest, 0);
-      var payload =
-          DisputeCodec.write(entry).toBuilder().setAfter(Math.max(wanted, before.instance()));
+      byte[] payload = DisputeCodec.payloadOf(entry, Math.max(wanted, before.instance()));
       log.warn("Group {}: an operator names the state of {}.", context.groupLabel(), label);
       ProposeCallback then = answer -> context.loop().execute(() -> proposed(answer));
-      parts.proposals().decide(Entry.DECISION, payload.build().toByteArray(), then);
+      parts.proposals().decide(Entry.DECISION, payload, then);
     }
 
     /** The machines may have stopped, so the result of the proposal does not tell its verdict. */

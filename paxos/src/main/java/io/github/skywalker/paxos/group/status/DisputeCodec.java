@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.group.status;
 
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Longs;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.Entry;
@@ -64,7 +66,7 @@ public final class DisputeCodec {
           && entry.length() > 0
           && verdicts.get(i) == Verdict.EXECUTE) {
         try {
-          var named = DisputeRecord.Decided.parseFrom(entry.payload());
+          var named = DisputeRecord.Decided.parseFrom(entry.payload().slice().position(Long.BYTES));
           return read(named.toBuilder().setInstance(instance).build());
         } catch (InvalidProtocolBufferException malformed) {
           throw new Invariant.Breach("The decision at instance " + instance + " is malformed");
@@ -72,6 +74,11 @@ public final class DisputeCodec {
       }
     }
     return null;
+  }
+
+  /** Returns the payload of an {@link Entry#DECISION}. */
+  public static byte[] payloadOf(Decision decision, long seenUpTo) {
+    return Bytes.concat(Longs.toByteArray(seenUpTo), write(decision).toByteArray());
   }
 
   private static DisputeRecord.Compared write(Evidence evidence) {

@@ -1,6 +1,5 @@
 package io.github.skywalker.testkit.sim.checks;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
@@ -10,7 +9,6 @@ import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Value;
-import io.github.skywalker.proto.DisputeRecord;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Judge;
 import io.github.skywalker.testkit.sim.world.Payload;
@@ -295,7 +293,7 @@ public final class ChosenLog {
       return Verdict.FENCED;
     }
     if (entry.machine() == Entry.DECISION && entry.length() > 0) {
-      if (seenBy(entry) < Math.max(decidedAt, version())) {
+      if (entry.payload().getLong() < Math.max(decidedAt, version())) {
         return Verdict.FENCED; // Rule H9.
       }
       decidedAt = instance;
@@ -307,14 +305,6 @@ public final class ChosenLog {
       figures.count(entry.request() == null ? "entries with a run" : "entries with a run of calls");
     }
     return Verdict.EXECUTE;
-  }
-
-  private static long seenBy(Entry decision) {
-    try {
-      return DisputeRecord.Decided.parseFrom(decision.payload()).getAfter();
-    } catch (InvalidProtocolBufferException malformed) {
-      throw new AssertionError(malformed);
-    }
   }
 
   /** Whether an entry names another mastership, or a skip another instance. Rules E7, K3. */
