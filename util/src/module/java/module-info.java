@@ -6,6 +6,7 @@ module io.github.skywalker.util {
   exports io.github.skywalker.util to
       io.github.skywalker.client,
       io.github.skywalker.machine,
+      io.github.skywalker.machine.rocksdb,
       io.github.skywalker.machine.tables,
       io.github.skywalker.network,
       io.github.skywalker.paxos,

@@ -5,6 +5,7 @@ module io.github.skywalker.machine.rocksdb {
   requires com.google.common;
   requires io.github.skywalker.machine;
   requires io.github.skywalker.paxos;
+  requires io.github.skywalker.util;
   requires org.slf4j;
   requires static org.jspecify;
   // Only the name of a file. Gradle puts such a jar on the class path; see NativeLibrary.

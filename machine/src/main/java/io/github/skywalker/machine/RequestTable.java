@@ -3,6 +3,7 @@ package io.github.skywalker.machine;
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.machine.RequestRows.Row;
 import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.NotInlined;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -127,6 +128,7 @@ final class RequestTable {
    * @param command its {@link #fingerprintOf fingerprint}
    * @param time the time of the group
    */
+  @NotInlined
   @Nullable FirstResult find(RequestId request, long command, long time) {
     if (isOfCaller(request, command)) {
       return findOfCaller(request, command, time);
@@ -230,6 +232,7 @@ final class RequestTable {
    * @param output the output of the machine. A small array is copied; a large one must not change.
    * @param isOutputKnown false if only {@link #kept} can have the output
    */
+  @NotInlined
   void add(
       RequestId request,
       long command,

@@ -152,16 +152,13 @@ final class CborReader {
     return text;
   }
 
-  /** Skips the next item if it is this text in ASCII, and returns whether it has done so. */
-  boolean skipText(String text) {
-    int start = position;
-    int length = length(TEXT, Kind.TEXT);
-    boolean isSame = length == text.length();
-    for (int i = 0; isSame && i < length; i++) {
-      isSame = bytes[position + i] == text.charAt(i);
-    }
-    position = isSame ? position + length : start;
-    return isSame;
+  /** Skips the next item if it has exactly these bytes, and returns whether it has done so. */
+  boolean skip(byte[] item) {
+    boolean isNext =
+        item.length <= end - position
+            && Arrays.equals(bytes, position, position + item.length, item, 0, item.length);
+    position += isNext ? item.length : 0;
+    return isNext;
   }
 
   /** Returns the number of elements. It is within the limits, so the caller may allocate them. */

@@ -144,6 +144,14 @@ final class CborWriter implements AutoCloseable {
     }
   }
 
+  /** Returns the item of a text. */
+  static byte[] encode(String text) {
+    try (CborWriter out = new CborWriter(Form.PRESENT)) {
+      out.text(text);
+      return out.toBytes();
+    }
+  }
+
   /** UTF-8 would replace half of a surrogate pair by a question mark. */
   private static String wellFormed(String text) {
     int index = 0;
@@ -226,7 +234,8 @@ final class CborWriter implements AutoCloseable {
     }
   }
 
-  private void append(byte[] content) {
+  /** Appends bytes that are encoded already. */
+  void append(byte[] content) {
     reserve(content.length);
     System.arraycopy(content, 0, bytes, size, content.length);
     size += content.length;

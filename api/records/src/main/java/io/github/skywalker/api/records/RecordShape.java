@@ -46,10 +46,14 @@ final class RecordShape implements Shape {
   /** The values of {@link #fields}. */
   private Part[] sorted = {};
 
+  /** The encoded names of {@link #sorted}. */
+  private byte[][] names = {};
+
   /** Like {@link #fields}, but without the annotations that format 8 has ignored. */
   private final SortedMap<String, Part> fieldsOfFormat8 = new TreeMap<>();
 
   private Part[] sortedInFormat8 = {};
+  private byte[][] namesInFormat8 = {};
 
   RecordShape(Class<?> type) {
     this.type = type;
@@ -106,12 +110,20 @@ final class RecordShape implements Shape {
     }
     sorted = fields.values().toArray(Part[]::new);
     sortedInFormat8 = fieldsOfFormat8.values().toArray(Part[]::new);
+    names = encodeNames(sorted);
+    namesInFormat8 = encodeNames(sortedInFormat8);
+  }
+
+  private static byte[][] encodeNames(Part[] parts) {
+    return Stream.of(parts).map(part -> CborWriter.encode(part.name())).toArray(byte[][]::new);
   }
 
   @Override
   public void write(Object value, CborWriter out) {
     Object record = Shapes.cast(type, value);
-    Part[] parts = out.form == CborWriter.Form.FORMAT_8 ? sortedInFormat8 : sorted;
+    boolean isFormat8 = out.form == CborWriter.Form.FORMAT_8;
+    Part[] parts = isFormat8 ? sortedInFormat8 : sorted;
+    byte[][] theirNames = isFormat8 ? namesInFormat8 : names;
     out.limits.count(parts);
     out.mayChange |= !code.onlyKeepsFields();
     @Nullable Object[] values = new Object[parts.length];
@@ -125,7 +137,7 @@ final class RecordShape implements Shape {
     out.beginFields(written);
     for (int i = 0; i < parts.length; i++) {
       if (values[i] != ABSENT) {
-        write(parts[i], values[i], out);
+        write(parts[i], theirNames[i], values[i], out);
       }
     }
     out.end();
@@ -161,10 +173,10 @@ final class RecordShape implements Shape {
     }
   }
 
-  private static void write(Part field, @Nullable Object value, CborWriter out) {
+  private static void write(Part field, byte[] name, @Nullable Object value, CborWriter out) {
     try {
       out.uses(field.since());
-      out.text(field.name());
+      out.append(name);
       out.write(field.shape(), value);
     } catch (Mismatch mismatch) {
       throw mismatch.in(field.name());
@@ -179,7 +191,7 @@ final class RecordShape implements Shape {
     int arraysBefore = in.arrays();
     int left = in.beginFields();
     for (int i = 0; i < sorted.length && left > 0; i++) {
-      if (in.skipText(sorted[i].name())) { // The usual case needs no string and no search.
+      if (in.skip(names[i])) { // The usual case needs no string and no search.
         values[sorted[i].position()] = read(sorted[i], in);
         left--;
       }

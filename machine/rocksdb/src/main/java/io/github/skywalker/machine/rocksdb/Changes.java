@@ -1,5 +1,7 @@
 package io.github.skywalker.machine.rocksdb;
 
+import com.google.common.collect.Iterables;
+import io.github.skywalker.util.NotInlined;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -28,8 +30,15 @@ final class Changes {
     final byte[] key;
     byte @Nullable [] value;
 
+    /** Whether the key is known to have had no record before these changes. */
+    private boolean isNew;
+
     private Change(byte[] key) {
       this.key = key;
+    }
+
+    private boolean needsWrite() {
+      return value != null || !isNew;
     }
   }
 
@@ -105,10 +114,22 @@ final class Changes {
 
   /** Sets a record, or deletes it if the value is null. */
   void put(byte[] key, byte @Nullable [] value) {
+    put(key, value, false);
+  }
+
+  /**
+   * Like the other {@code put}.
+   *
+   * @param wasMissing whether the key is known to have no record now. If it is deleted again within
+   *     these changes, like most entries of a queue, RocksDB needs no tombstone for it.
+   */
+  @NotInlined
+  void put(byte[] key, byte @Nullable [] value, boolean wasMissing) {
     Change added = new Change(key);
     Change change = byKey.putIfAbsent(new Key(key), added);
     if (change == null) {
       change = added;
+      change.isNew = wasMissing;
       unsorted.add(added);
       bytes += (long) RECORD_OVERHEAD + key.length;
     }
@@ -127,6 +148,7 @@ final class Changes {
   }
 
   /** Returns the change of a record; null if it is unchanged. */
+  @NotInlined
   @Nullable Change find(byte[] key) {
     Change change = byKey.isEmpty() ? null : byKey.get(new Key(key));
     return change == null && rangeOf(key) != null ? new Change(key) : change;
@@ -162,6 +184,7 @@ final class Changes {
   }
 
   /** Returns a view of the changes in a span, in its order. */
+  @NotInlined
   Collection<Change> between(Span span) {
     sortKinds(kindOf(span.from()), kindOf(span.to()));
     if (sorted.isEmpty()) {
@@ -210,15 +233,13 @@ final class Changes {
     for (Range range : ranges) {
       batch.deleteRange(range.from(), range.to());
     }
-    List<Change> all = new ArrayList<>(sorted.values());
-    all.addAll(unsorted);
-    Change[] ordered = all.toArray(new Change[0]);
-    KeySort.sort(ordered); // RocksDB inserts them faster in order.
-    for (Change change : ordered) {
-      if (change.value == null) {
-        batch.delete(change.key);
-      } else {
+    Change[] others = unsorted.stream().filter(Change::needsWrite).toArray(Change[]::new);
+    KeySort.sort(others); // RocksDB inserts them faster in order.
+    for (Change change : Iterables.concat(sorted.values(), Arrays.asList(others))) {
+      if (change.value != null) {
         batch.put(change.key, change.value);
+      } else if (change.needsWrite()) {
+        batch.delete(change.key);
       }
     }
   }

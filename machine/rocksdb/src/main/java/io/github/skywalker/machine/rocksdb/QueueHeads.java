@@ -1,6 +1,7 @@
 package io.github.skywalker.machine.rocksdb;
 
 import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
+import io.github.skywalker.util.NotInlined;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -188,6 +189,7 @@ final class QueueHeads {
     onPut(otherReads, key, value);
   }
 
+  @NotInlined
   private static void onPut(List<Head> heads, byte[] key, byte[] value) {
     for (int i = heads.size() - 1; i >= 0; i--) {
       Head head = heads.get(i);
@@ -202,6 +204,7 @@ final class QueueHeads {
     }
   }
 
+  @NotInlined
   void onDelete(byte[] key) {
     for (int i = otherReads.size() - 1; i >= 0; i--) {
       if (Arrays.equals(key, otherReads.get(i).first)) {

@@ -8,6 +8,7 @@ import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.api.StateOwner;
 import io.github.skywalker.api.UnavailableStateException;
 import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
+import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -141,11 +142,12 @@ public final class RocksDatabase implements AutoCloseable {
 
   /** Returns the value of a key; null if it has none. */
   @SuppressWarnings("ReferenceEquality") // The identity is meant.
+  @NotInlined
   public byte @Nullable [] get(byte[] key) {
     byte[] value = isUsable() ? cache.get(key) : RowCache.UNKNOWN;
     if (value == RowCache.UNKNOWN) {
       value = read(key);
-      cache.put(key, value);
+      var _ = cache.put(key, value);
     }
     return value;
   }
@@ -178,6 +180,7 @@ public final class RocksDatabase implements AutoCloseable {
     return page(new Span(from, to, false), limit);
   }
 
+  @NotInlined
   List<Row> page(Span span, int limit) {
     requireUsable();
     return limit <= 0 ? List.of() : heads.read(span, limit, this::read);
@@ -202,15 +205,15 @@ public final class RocksDatabase implements AutoCloseable {
     change(key, null);
   }
 
+  @NotInlined
   private void change(byte[] key, byte @Nullable [] value) {
     checkArgument(!RocksFiles.isReserved(key), "The key \"a\" is reserved; use another one");
-    pending.put(key, value);
+    pending.put(key, value, cache.put(key, value));
     if (value == null) {
       heads.onDelete(key);
     } else {
       heads.onPut(key, value);
     }
-    cache.put(key, value);
   }
 
   /**

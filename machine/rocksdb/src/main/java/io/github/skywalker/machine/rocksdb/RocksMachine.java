@@ -247,6 +247,14 @@ public abstract class RocksMachine<C, Q, R>
     return false;
   }
 
+  /**
+   * Returns whether this machine never changes the array of a value after it has stored or read it.
+   * The state then does not copy these arrays. Default: false.
+   */
+  protected boolean sharesValues() {
+    return false;
+  }
+
   /** Runs each decoded command and query in a transaction of its own. */
   private final class Transactions extends TypedMachine<C, Q, R> {
     Transactions(Codecs<C, Q, R> codecs) {
@@ -255,7 +263,7 @@ public abstract class RocksMachine<C, Q, R>
 
     @Override
     protected R apply(C command, Execution execution) throws Exception {
-      Transaction state = new Transaction(database);
+      Transaction state = new Transaction(database, sharesValues());
       try {
         R result;
         try {
@@ -279,7 +287,7 @@ public abstract class RocksMachine<C, Q, R>
 
     @Override
     protected void replied(MessageReply reply, Execution execution) throws Exception {
-      Transaction state = new Transaction(database);
+      Transaction state = new Transaction(database, sharesValues());
       try {
         RocksMachine.this.replied(reply, state, execution);
         state.apply();
@@ -290,7 +298,7 @@ public abstract class RocksMachine<C, Q, R>
 
     @Override
     protected R answer(Q query) throws Exception {
-      Transaction state = new Transaction(database);
+      Transaction state = new Transaction(database, sharesValues());
       try {
         return RocksMachine.this.answer(query, state);
       } finally {
@@ -502,7 +510,7 @@ public abstract class RocksMachine<C, Q, R>
   /** Reads the state in a call that gets no reader, such as {@link MachineTypes#checkState}. */
   protected final <T> T readState(Function<KeyValueReader, T> reader) {
     commits.lock.lock();
-    Transaction state = new Transaction(database);
+    Transaction state = new Transaction(database, sharesValues());
     try {
       requireWholeInstance();
       T result = reader.apply(state);
@@ -553,7 +561,7 @@ public abstract class RocksMachine<C, Q, R>
   @Override
   public void wakeUp(Instant time, Effects effects) throws Exception {
     commits.lock.lock();
-    Transaction state = new Transaction(database);
+    Transaction state = new Transaction(database, sharesValues());
     int savepoint = effects.savepoint();
     try {
       database.requireUsable();
@@ -677,7 +685,7 @@ public abstract class RocksMachine<C, Q, R>
   @Override
   public final Optional<StateDigest> stateDigest() throws IOException {
     commits.lock.lock();
-    Transaction state = new Transaction(database);
+    Transaction state = new Transaction(database, sharesValues());
     try {
       database.requireUsable();
       if (isTakingOver()) {

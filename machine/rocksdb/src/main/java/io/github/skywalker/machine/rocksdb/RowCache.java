@@ -6,6 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 import static java.util.Objects.requireNonNull;
 
+import io.github.skywalker.util.NotInlined;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
@@ -83,15 +84,20 @@ final class RowCache {
       return shardOf(hash).get(hash, id, key);
     }
 
-    /** Notes the present value of a key, which is null if it has none. */
-    void put(byte[] key, byte @Nullable [] value) {
+    /**
+     * Notes the present value of a key, which is null if it has none.
+     *
+     * @return whether the key was known to have none before
+     */
+    boolean put(byte[] key, byte @Nullable [] value) {
       if (key.length <= MAX_SHORT_KEY_BYTES) {
+        boolean wasMissing = get(key) == null;
         boolean fits = value == null || value.length <= MAX_SHORT_VALUE_BYTES;
         shortKeys[placeOf(key)] = fits ? new ShortRow(key, value) : null;
-      } else {
-        long hash = hashOf(id, key);
-        shardOf(hash).put(hash, id, key, value);
+        return wasMissing;
       }
+      long hash = hashOf(id, key);
+      return shardOf(hash).put(hash, id, key, value);
     }
 
     private static int placeOf(byte[] key) {
@@ -139,6 +145,7 @@ final class RowCache {
       this.chunks = new MemorySegment[(int) ((bytes - buckets * BUCKET_BYTES) / CHUNK_BYTES)];
     }
 
+    @NotInlined
     synchronized byte @Nullable [] get(long hash, long owner, byte[] key) {
       long slot = index == null ? -1 : find(index, hash, owner, key);
       if (index == null || slot < 0) {
@@ -156,18 +163,22 @@ final class RowCache {
       return value;
     }
 
-    synchronized void put(long hash, long owner, byte[] key, byte @Nullable [] value) {
+    @NotInlined
+    synchronized boolean put(long hash, long owner, byte[] key, byte @Nullable [] value) {
       if (isClosed) {
-        return;
+        return false;
       }
       MemorySegment slots = index();
       long size = key.length + (value == null ? 0L : value.length);
       long slot = find(slots, hash, owner, key);
+      boolean wasMissing = false;
       if (slot >= 0) {
         long position = slots.get(JAVA_LONG, slot) >>> TAG_BITS;
-        if (size <= chunkOf(position).get(JAVA_SHORT, position % CHUNK_BYTES + CAPACITY)) {
+        MemorySegment chunk = chunkOf(position);
+        wasMissing = chunk.get(JAVA_INT, position % CHUNK_BYTES + VALUE_LENGTH) < 0;
+        if (size <= chunk.get(JAVA_SHORT, position % CHUNK_BYTES + CAPACITY)) {
           writeValue(position, key, value);
-          return;
+          return wasMissing;
         }
         slots.set(JAVA_LONG, slot, 0);
       }
@@ -176,6 +187,7 @@ final class RowCache {
         writeValue(position, key, value);
         slots.set(JAVA_LONG, oldestSlot(slots, hash), position << TAG_BITS | tagOf(hash));
       }
+      return wasMissing;
     }
 
     /** Returns the index, and empties it before the positions exceed their bits. */
@@ -191,6 +203,7 @@ final class RowCache {
     }
 
     /** Returns the place of the slot of a key; -1 if it has none. */
+    @NotInlined
     private long find(MemorySegment slots, long hash, long owner, byte[] key) {
       long bucket = bucketOf(hash);
       for (int i = 0; i < BUCKET_BYTES; i += Long.BYTES) {

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkState;
 
 import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
+import io.github.skywalker.util.NotInlined;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -31,6 +32,7 @@ final class Transaction implements KeyValueStore {
   private static final int MAX_PAGE_ROWS = 4096;
 
   private final RocksDatabase database;
+  private final boolean sharesValues;
   private final Changes changes = new Changes();
 
   /** Null until the call reads a range after a deletion. */
@@ -39,17 +41,23 @@ final class Transaction implements KeyValueStore {
   private long changedBytes;
   private boolean hasEnded;
 
-  Transaction(RocksDatabase database) {
+  Transaction(RocksDatabase database, boolean sharesValues) {
     this.database = database;
+    this.sharesValues = sharesValues;
+  }
+
+  private byte[] copy(byte[] value) {
+    return sharesValues ? value : value.clone();
   }
 
   @Override
+  @NotInlined
   public byte @Nullable [] get(byte[] key) {
     requireOpen();
     byte[] stored = stored(key);
     Changes.Change change = changes.find(stored);
     byte[] value = change == null ? database.get(stored) : change.value;
-    return value == null ? null : value.clone();
+    return value == null ? null : copy(value);
   }
 
   @Override
@@ -84,7 +92,7 @@ final class Transaction implements KeyValueStore {
       Section section = read(rest, pageRows);
       for (Iterator<Row> each = section.rows().iterator(); each.hasNext() && rows.missing() > 0; ) {
         Row row = each.next();
-        rows.add(row.key(), row.value().clone());
+        rows.add(row.key(), copy(row.value()));
         first = first.isEmpty() ? List.of(row) : first;
       }
       rest = section.rest();
@@ -97,6 +105,7 @@ final class Transaction implements KeyValueStore {
   private record Section(List<Row> rows, Span rest) {}
 
   /** Reads a first part of a span, from at most {@code count} stored rows and as many changes. */
+  @NotInlined
   private Section read(Span span, int count) {
     Span rest = changes.afterLeadingRange(span);
     List<Row> stored = rest == null ? database.page(span, count) : List.of();
@@ -129,7 +138,7 @@ final class Transaction implements KeyValueStore {
   public void put(byte[] key, byte[] value) {
     count((long) ROW_BYTES + key.length + value.length);
     byte[] stored = stored(key);
-    changes.put(stored, value.clone());
+    changes.put(stored, copy(value));
     if (heads != null) {
       heads.onPut(stored, value);
     }
@@ -213,6 +222,7 @@ final class Transaction implements KeyValueStore {
   }
 
   /** Passes the changes to the database. */
+  @NotInlined
   void apply() {
     for (Changes.Range range : changes.ranges()) {
       var _ = database.deleteRange(range.from(), range.to());

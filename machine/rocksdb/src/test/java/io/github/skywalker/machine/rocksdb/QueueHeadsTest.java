@@ -45,7 +45,7 @@ final class QueueHeadsTest {
     try (RocksEngine engine = RocksEngine.builder().build();
         RocksDatabase database = engine.open(directory.resolve("database"))) {
       for (int instance = 1; instance < 1500; instance++) {
-        Transaction state = new Transaction(database);
+        Transaction state = new Transaction(database, false);
         NavigableSet<Integer> model = new TreeSet<>(applied);
         for (int i = random.nextInt(20); i > 0; i--) {
           int from = 10 * random.nextInt(8);
@@ -136,20 +136,20 @@ final class QueueHeadsTest {
   private long bytesToEmpty(RocksEngine engine, int rows, boolean isInOneCall) throws IOException {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     try (RocksDatabase database = engine.open(directory.resolve("database-" + rows))) {
-      Transaction state = new Transaction(database);
+      Transaction state = new Transaction(database, false);
       for (int key = 0; key < rows; key++) {
         state.put(Ints.toByteArray(key), VALUE);
       }
       state.apply();
       database.commit(1);
       long before = threads.getCurrentThreadAllocatedBytes();
-      state = new Transaction(database);
+      state = new Transaction(database, false);
       for (int key = 0; key < rows; key++) {
         assertEquals(List.of(key), read(state, 0, rows, false, 1));
         state.delete(Ints.toByteArray(key));
         if (!isInOneCall) {
           state.apply();
-          state = new Transaction(database);
+          state = new Transaction(database, false);
         }
       }
       return threads.getCurrentThreadAllocatedBytes() - before;

@@ -1,6 +1,7 @@
 package io.github.skywalker.machine.rocksdb;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -41,7 +42,7 @@ final class RowCacheTest {
       byte[] value = new byte[random.nextInt(random.nextInt(20) == 0 ? 5000 : 200)];
       random.nextBytes(value);
       values[owner][number] = random.nextInt(10) == 0 ? null : value;
-      owners[owner].put(key, values[owner][number]);
+      assertEquals(cached == null, owners[owner].put(key, values[owner][number]));
     }
     assertTrue(found > 50_000 && forgotten > 50_000, found + " found, " + forgotten + " forgotten");
   }

@@ -19,6 +19,7 @@ import io.github.skywalker.api.records.Service;
 import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.machine.tables.undo.Note;
 import io.github.skywalker.machine.tables.undo.Restore;
+import io.github.skywalker.util.NotInlined;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -112,6 +113,7 @@ final class Calls {
     return present;
   }
 
+  @NotInlined
   Result execute(Command<?> command, Execution execution, Store store) {
     groupVersion = execution.version();
     Transaction transaction = new Transaction(own(store), groupVersion, causeOf(execution));
@@ -152,6 +154,7 @@ final class Calls {
     }
   }
 
+  @NotInlined
   Result answer(Query<?> query, Store store) {
     Transaction transaction = new Transaction(own(restores.forQueries(store)), groupVersion, null);
     transaction.scope = scopes.of(query, groupVersion);
@@ -281,6 +284,7 @@ final class Calls {
     return next != null && Layout.millisOfDue(next) <= time.toEpochMilli() ? next : null;
   }
 
+  @NotInlined
   private void fire(byte[] timer, Transaction transaction) {
     if (declared.inheritance.isForeign(timer)) {
       hasFired = false;

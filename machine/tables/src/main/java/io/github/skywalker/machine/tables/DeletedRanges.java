@@ -1,5 +1,6 @@
 package io.github.skywalker.machine.tables;
 
+import io.github.skywalker.util.NotInlined;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -75,6 +76,7 @@ final class DeletedRanges {
     this.stored = stored;
   }
 
+  @NotInlined
   boolean exist() {
     if (exist == null) {
       exist = stored.get(Layout.DELETION) != null;

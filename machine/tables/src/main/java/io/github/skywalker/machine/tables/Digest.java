@@ -2,6 +2,7 @@ package io.github.skywalker.machine.tables;
 
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
+import io.github.skywalker.util.NotInlined;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,7 @@ final class Digest {
   }
 
   /** Notes the change of an entry. A value is null while the entry does not exist. */
+  @NotInlined
   void change(byte[] key, byte @Nullable [] before, byte @Nullable [] after) {
     long ofKey = HASH.hashBytes(key).asLong();
     if (before != null) {

@@ -1,5 +1,6 @@
 package io.github.skywalker.machine.tables;
 
+import io.github.skywalker.util.NotInlined;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: one at a time. Another thread may use a copy.
  */
 final class EntryTree {
-  private static final int MAX_SIZE = 32;
+  private static final int MAX_SIZE = 64;
 
   /** A smaller node is merged with a neighbour, if both fit into one. */
   private static final int MIN_SIZE = MAX_SIZE / 4;
@@ -88,6 +89,7 @@ final class EntryTree {
     }
 
     /** Searches like {@link Arrays#binarySearch}. */
+    @NotInlined
     int find(byte[] key) {
       int head = headOf(key);
       int low = firstUsed();
@@ -126,6 +128,7 @@ final class EntryTree {
       return (Node) items[position];
     }
 
+    @NotInlined
     void insert(int position, byte[] key, Object item) {
       if (size == keys.length) {
         int capacity = Math.min(MAX_SIZE + 1, 2 * size + 2);
@@ -190,6 +193,7 @@ final class EntryTree {
     return copy;
   }
 
+  @NotInlined
   byte @Nullable [] get(byte[] key) {
     Node node = root;
     while (!node.isLeaf) {
@@ -214,6 +218,7 @@ final class EntryTree {
     return former;
   }
 
+  @NotInlined
   private byte @Nullable [] replace(Node node, byte[] key, byte @Nullable [] value) {
     if (node.isLeaf) {
       return replaceInLeaf(node, key, value);
@@ -284,6 +289,7 @@ final class EntryTree {
     return page;
   }
 
+  @NotInlined
   private static void collect(
       Node node, byte[] from, byte[] to, boolean isDescending, int limit, List<Entry> page) {
     int first = node.isLeaf ? node.ceiling(from) : node.childOf(from);

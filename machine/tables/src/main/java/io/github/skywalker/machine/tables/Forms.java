@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkState;
 
 import com.google.common.primitives.Longs;
 import io.github.skywalker.machine.tables.TableHistory.Stage;
+import io.github.skywalker.util.NotInlined;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -91,6 +92,7 @@ final class Forms implements RowOrder {
   }
 
   /** Returns the value of a key; null if it has none. */
+  @NotInlined
   byte @Nullable [] get(Transaction transaction, byte[] key) {
     scopeOf(transaction).require(key);
     for (Form form : live(transaction)) {
@@ -133,6 +135,7 @@ final class Forms implements RowOrder {
   }
 
   @Override
+  @NotInlined
   public Store.Page page(
       Transaction transaction, byte[] from, byte[] to, boolean isDescending, int limit) {
     scopeOf(transaction).requireRange(from, to);
@@ -143,6 +146,7 @@ final class Forms implements RowOrder {
   }
 
   /** Deletes the entry of a key, and returns whether it has existed. */
+  @NotInlined
   boolean delete(Transaction transaction, byte[] key) {
     var _ = transaction.cause();
     scopeOf(transaction).require(key);
@@ -190,6 +194,7 @@ final class Forms implements RowOrder {
    *
    * @throws IllegalStateException if the release of the group's version could not read it
    */
+  @NotInlined
   void put(Transaction transaction, byte[] key, byte[] value) {
     var _ = transaction.cause();
     int version = transaction.version;

@@ -6,6 +6,7 @@ import com.google.common.primitives.Bytes;
 import io.github.skywalker.api.LogFormat;
 import io.github.skywalker.api.records.ChangedValueException;
 import io.github.skywalker.api.typed.RefusedException;
+import io.github.skywalker.util.NotInlined;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,6 +33,7 @@ final class KeyCodec<K> {
     this.mayChange = type.isRecord() && key.mayChange();
   }
 
+  @NotInlined
   byte[] encode(K value) {
     KeyWriter out = new KeyWriter(prefix);
     key.write(value, out);
@@ -39,6 +41,7 @@ final class KeyCodec<K> {
   }
 
   /** Encodes a key that is to be stored. Each release of the group's version must decode it. */
+  @NotInlined
   byte[] encodeToStore(K value, int groupVersion) {
     KeyWriter out = new KeyWriter(prefix);
     key.write(value, out);
@@ -77,6 +80,7 @@ final class KeyCodec<K> {
    *
    * @param endsInText whether the last value is only the start of a text
    */
+  @NotInlined
   byte[] encodePrefix(Object[] values, boolean endsInText) {
     List<KeyField> fields = fieldsOf(values);
     checkArgument(
@@ -142,6 +146,7 @@ final class KeyCodec<K> {
   }
 
   @SuppressWarnings("unchecked") // Class.cast does not accept the box of a primitive type.
+  @NotInlined
   K decode(byte[] stored) {
     try {
       KeyReader in = new KeyReader(stored, prefix.length);

@@ -1,6 +1,7 @@
 package io.github.skywalker.machine.tables;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.ByteArrayOutputStream;
 
@@ -67,8 +68,18 @@ final class KeyReader {
   }
 
   String text() {
+    int start = position;
+    while (hasMore() && bytes[position] > 0) {
+      position++;
+    }
+    String ascii = new String(bytes, start, position - start, ISO_8859_1);
+    int first = nextEscaped();
+    return first < 0 ? ascii : ascii + restOfText(first);
+  }
+
+  private String restOfText(int firstByte) {
     StringBuilder text = new StringBuilder();
-    for (int first = nextEscaped(); first >= 0; first = nextEscaped()) {
+    for (int first = firstByte; first >= 0; first = nextEscaped()) {
       int following = first < 0x80 ? 0 : first < 0xE0 ? 1 : first < 0xF0 ? 2 : 3;
       int point = following == 0 ? first : first & (0x3F >> following);
       for (int i = 0; i < following; i++) {

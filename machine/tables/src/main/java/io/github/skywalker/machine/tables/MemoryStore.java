@@ -1,6 +1,7 @@
 package io.github.skywalker.machine.tables;
 
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -77,6 +78,7 @@ final class MemoryStore implements Store, Calls.Steps, Checkpoint {
   }
 
   @Override
+  @NotInlined
   public byte @Nullable [] replace(byte[] key, byte @Nullable [] value) {
     byte[] former = put(key, value);
     undo = new Undo(key, former, undo);

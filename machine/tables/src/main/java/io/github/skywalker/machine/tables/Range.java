@@ -3,6 +3,7 @@ package io.github.skywalker.machine.tables;
 import static com.google.common.base.Preconditions.checkState;
 
 import io.github.skywalker.api.typed.RefusedException;
+import io.github.skywalker.util.NotInlined;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -165,6 +166,7 @@ public final class Range<K, V> implements Iterable<Row<K, V>> {
       return isPromised;
     }
 
+    @NotInlined
     private void read() {
       if (position > 0) {
         rest = rest.after(page.entries().get(position - 1).key());

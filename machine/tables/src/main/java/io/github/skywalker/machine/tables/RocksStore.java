@@ -4,6 +4,7 @@ import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.machine.rocksdb.KeyValueReader;
 import io.github.skywalker.machine.rocksdb.KeyValueStore;
 import io.github.skywalker.machine.rocksdb.RocksMachine;
+import io.github.skywalker.util.NotInlined;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -41,6 +42,7 @@ final class RocksStore implements Store {
     return read(key).value;
   }
 
+  @NotInlined
   private Known read(byte[] key) {
     for (Known known : recent) {
       if (known != null && Arrays.equals(known.key, key)) {
@@ -54,6 +56,7 @@ final class RocksStore implements Store {
   }
 
   @Override
+  @NotInlined
   public Page page(byte[] from, byte[] to, boolean isDescending, int limit) {
     try {
       List<RocksMachine.Row> rows =
@@ -70,6 +73,7 @@ final class RocksStore implements Store {
   }
 
   @Override
+  @NotInlined
   public byte @Nullable [] replace(byte[] key, byte @Nullable [] value) {
     Known known = read(key);
     byte[] former = known.value;

@@ -219,6 +219,11 @@ public final class RocksTableMachine extends RocksMachine<Command<?>, Query<?>, 
   }
 
   @Override
+  protected boolean sharesValues() {
+    return true;
+  }
+
+  @Override
   protected Optional<byte[]> storedDigest(KeyValueReader state) {
     return Optional.of(Digest.of(state.get(Layout.DIGEST)).toBytes());
   }

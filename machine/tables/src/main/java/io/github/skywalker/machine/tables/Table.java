@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.records.RecordCodec;
 import io.github.skywalker.api.typed.RefusedException;
+import io.github.skywalker.util.NotInlined;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -145,6 +146,7 @@ public final class Table<K, V> {
     return encode(value, Integer.MAX_VALUE, false);
   }
 
+  @NotInlined
   private byte[] encode(V value, int version, boolean limitsFields) {
     RecordCodec<Object> values = forms.last.values(version);
     try {
@@ -156,6 +158,7 @@ public final class Table<K, V> {
   }
 
   @SuppressWarnings("unchecked") // The history ends with these types.
+  @NotInlined
   V decode(byte[] value) {
     return (V) forms.last.decode(value, calls.groupVersion);
   }

@@ -7,6 +7,7 @@ import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.typed.RefusedException;
+import io.github.skywalker.util.NotInlined;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,6 +107,7 @@ final class Transaction {
   }
 
   /** Sets a row, or deletes it if the value is null. Returns whether readers have seen it. */
+  @NotInlined
   boolean setRow(byte[] key, byte @Nullable [] value) {
     byte[] mark = markOf(key);
     count(ENTRY_BYTES + key.length + (value == null ? 0L : value.length) + bytesOf(mark));
@@ -113,6 +115,7 @@ final class Transaction {
   }
 
   /** Sets a timer, or cancels it if the time is null. Returns whether readers have seen it. */
+  @NotInlined
   boolean setTimer(byte[] key, @Nullable Long millis) {
     byte[] mark = markOf(key);
     count(ENTRIES_OF_TIMER * (ENTRY_BYTES + key.length + 1L + Long.BYTES) + bytesOf(mark));
@@ -188,6 +191,7 @@ final class Transaction {
     return former;
   }
 
+  @NotInlined
   private byte @Nullable [] write(byte[] key, byte @Nullable [] value) {
     byte[] former = stored.replace(key, value);
     changes.change(key, former, value);
@@ -198,6 +202,7 @@ final class Transaction {
     return value == null ? 0 : (long) key.length + value.length;
   }
 
+  @NotInlined
   private void replaceDue(byte[] due, byte @Nullable [] value) {
     stored.setUnread(due, value);
     if (value == null && dueTimers != null) {
@@ -219,6 +224,7 @@ final class Transaction {
   }
 
   /** Completes the changes of a call that has succeeded. */
+  @NotInlined
   void finish() {
     if (failure != null) {
       throw failure;
