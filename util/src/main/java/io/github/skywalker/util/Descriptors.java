@@ -25,6 +25,11 @@ public final class Descriptors {
   private static final String TABLE_LINE = "FDSize:";
   private static final String LIMIT = limit();
 
+  private static final OptionalInt KNOWN_LIMIT =
+      LIMIT.matches("\\d{1,9} ")
+          ? OptionalInt.of(Integer.parseInt(LIMIT.strip()))
+          : OptionalInt.empty();
+
   /** A failed call may have needed several descriptors, and others may have been closed since. */
   private static final int FEW = 16;
 
@@ -40,9 +45,7 @@ public final class Descriptors {
 
   /** Returns the limit on the open files of this process; empty if it is unknown. */
   public static OptionalInt knownLimit() {
-    return LIMIT.matches("\\d{1,9} ")
-        ? OptionalInt.of(Integer.parseInt(LIMIT.strip()))
-        : OptionalInt.empty();
+    return KNOWN_LIMIT;
   }
 
   /**

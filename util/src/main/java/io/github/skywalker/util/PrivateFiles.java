@@ -21,26 +21,28 @@ public final class PrivateFiles {
 
   private static final String MODE = "unix:mode";
   private static final int GROUP_AND_OTHERS = 0b111_111;
+  private static final FileAttribute<?> OF_FILE = attributeOf("rw-------");
+  private static final FileAttribute<?> OF_DIRECTORY = attributeOf("rwx------");
   private static final AtomicBoolean hasWarned = new AtomicBoolean();
 
   private PrivateFiles() {}
 
   /** Returns the attributes for the creation of a file. */
   public static FileAttribute<?>[] forFile(Path file) {
-    return attributes(file, "rw-------");
+    return attributes(file, OF_FILE);
   }
 
   /** Creates a directory and its missing parents. Those that exist keep their modes. */
   public static void createDirectories(Path directory) throws IOException {
-    Files.createDirectories(directory, attributes(directory, "rwx------"));
+    Files.createDirectories(directory, attributes(directory, OF_DIRECTORY));
   }
 
-  private static FileAttribute<?>[] attributes(Path path, String mode) {
-    return hasModes(path)
-        ? new FileAttribute<?>[] {
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))
-        }
-        : new FileAttribute<?>[0];
+  private static FileAttribute<?> attributeOf(String mode) {
+    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode));
+  }
+
+  private static FileAttribute<?>[] attributes(Path path, FileAttribute<?> mode) {
+    return hasModes(path) ? new FileAttribute<?>[] {mode} : new FileAttribute<?>[0];
   }
 
   private static boolean hasModes(Path path) {

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
-import java.util.stream.LongStream;
 import java.util.stream.StreamSupport;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -269,8 +268,12 @@ public final class EventLog {
    * events from before the group had a time expire together with the next ones.
    */
   private long firstEndFrom(int index) {
-    LongStream ends = segments.stream().skip(index).mapToLong(segment -> segment.lastMillis);
-    return ends.filter(millis -> millis != 0).findFirst().orElse(Long.MAX_VALUE);
+    for (int i = index; i < segments.size(); i++) { // It runs after each instance.
+      if (segments.get(i).lastMillis != 0) {
+        return segments.get(i).lastMillis;
+      }
+    }
+    return Long.MAX_VALUE;
   }
 
   /* Reading. */

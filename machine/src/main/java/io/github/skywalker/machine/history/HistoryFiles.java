@@ -53,6 +53,9 @@ public final class HistoryFiles {
 
   private int waitingBytes;
 
+  /** The buffer of the last write, which the next records use. Guarded by this object. */
+  private ByteBuffer spare = ByteBuffer.allocate(0);
+
   /* Guarded by the directory. */
   private boolean isSyncDue;
   private long trimAt = Long.MAX_VALUE;
@@ -100,14 +103,14 @@ public final class HistoryFiles {
     int before;
     synchronized (this) {
       ByteBuffer records = waiting.get(keptMillis);
-      if (records == null || records.remaining() < length) {
-        records =
-            records == null
-                ? ByteBuffer.allocate(length)
-                : ByteBuffer.allocate(2 * records.position() + length).put(records.flip());
-        waiting.put(keptMillis, records);
+      if (records == null) {
+        records = spare;
+        spare = ByteBuffer.allocate(0);
       }
-      records.put(record, 0, length);
+      if (records.remaining() < length) {
+        records = ByteBuffer.allocate(2 * records.position() + length).put(records.flip());
+      }
+      waiting.put(keptMillis, records.put(record, 0, length));
       before = waitingBytes;
       waitingBytes += length;
     }
@@ -129,6 +132,9 @@ public final class HistoryFiles {
       }
       long now = clock.wallMillis();
       taken.forEach((kept, records) -> onDisk(() -> directory.write(kept, records.flip(), now)));
+      synchronized (this) {
+        taken.values().forEach(written -> spare = written.clear());
+      }
       if (!taken.isEmpty() && !isSyncDue) {
         isSyncDue = true;
         background.at(clock.nanos() + SYNC_DELAY_NANOS, () -> slowTasks.execute(this::sync));
