@@ -68,7 +68,8 @@ final class ShortLivedRecordsTest {
           try (RocksSnapshot stored = database.snapshot()) {
             List<RocksMachine.Row> rows = stored.page(key(0), key(10), 10);
             assertEquals(
-                List.copyOf(model), rows.stream().map(row -> Ints.fromByteArray(row.key())).toList());
+                List.copyOf(model),
+                rows.stream().map(row -> Ints.fromByteArray(row.key())).toList());
           }
         }
       }
