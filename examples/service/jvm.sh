@@ -23,28 +23,27 @@ common=(-Dsun.misc.unsafe.memory.access=allow)
 [[ "$name" == journey ]] && inline_size=100 || inline_size=50
 user_sets Inline || common+=("-XX:FreqInlineSize=$inline_size" -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6)
 
-# The archive for class data sharing fits one jar and one JDK. The JVM checks that, too, and ignores another archive.
+# The AOT cache fits one jar and one JDK. The JVM checks that, too, and ignores another cache.
 jdk="$(readlink -f "$java")"
 key="$({ echo "$jar $jdk" && wc -c < "$jar" && cat "${jdk%/bin/*}/release" 2> /dev/null || true; } | cksum)"
-classes="${jar%.jar}-${key%% *}.jsa"
+classes="${jar%.jar}-${key%% *}.aot"
 
-# Runs two nodes and a shell for a few seconds, and stores the classes that they have loaded. The archive gets its name
+# Runs two nodes, a shell and a load for some seconds, and stores their classes and profiles. The cache gets its name
 # when it is complete. Arguments: a command that runs the JVM, such as nice.
 prepare() (
   work="$(mktemp -d "$classes.XXXXXX")" || exit
   trap 'rm -rf "$work"' EXIT
   unset JDK_JAVA_OPTIONS JAVA_TOOL_OPTIONS _JAVA_OPTIONS
   cd "$work" || exit
-  jvm=("$@" "$java" "${common[@]}" -Xmx512m -cp "$jar")
+  # Without adapters, the cache has no machine code, which could crash a processor with fewer instructions (JDK-8388703).
+  jvm=("$@" "$java" "${common[@]}" -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -Xmx512m -cp "$jar")
   if ! {
-    "${jvm[@]}" -XX:TieredStopAtLevel=1 -XX:DumpLoadedClassList=list io.github.skywalker.examples.service.cli.TrainingRun \
-      && "${jvm[@]}" -Xshare:dump -XX:SharedClassListFile=list -XX:SharedArchiveFile=classes \
-      && mv -f classes "$classes"
+    "${jvm[@]}" -XX:AOTCacheOutput=classes io.github.skywalker.examples.service.cli.TrainingRun && mv -f classes "$classes"
   } > log 2>&1; then
-    grep -v '\[cds' log | tail -n 20 >&2
+    grep -v '\[aot' log | tail -n 20 >&2
     exit 1
   fi
-  find "${jar%/*}" -maxdepth 1 -type f -name "$name-*.jsa*" ! -newer "$jar" -delete
+  find "${jar%/*}" -maxdepth 1 -type f -name "$name-*.aot*" ! -newer "$jar" -delete
 )
 
 if [[ "${1:-}" == --prepare && "$name" != skywalker ]]; then
@@ -55,7 +54,7 @@ fi
 
 if ! user_sets '-Xshare|SharedArchive|ArchiveClasses|-XX:AOT'; then
   if [[ "$classes" -nt "$jar" ]]; then
-    common+=("-XX:SharedArchiveFile=$classes" '-Xlog:cds*=off')
+    common+=("-XX:AOTCache=$classes" '-Xlog:aot*=off,cds*=off')
   elif [[ "${1:-}" =~ ^(server|cluster)$ && -w "${jar%/*}" && ! "$classes.tried" -nt "$jar" ]]; then
     # One attempt for each jar, for the next start.
     touch "$classes.tried" && (prepare nice -n 19 < /dev/null > /dev/null 2>&1 &)
