@@ -513,7 +513,9 @@ public final class GroupOptions {
   }
 
   /**
-   * The number of checkpoints that are kept. If disk space is short, only the newest one stays.
+   * The number of checkpoints that are kept. If disk space is short, only the newest one stays. A
+   * group with a witness also keeps an earlier one until a majority has stored the instance of a
+   * later one.
    *
    * <p>Default: 2, so that an older one is left if the newest one is damaged. Decrease it if disk
    * space is scarce.
@@ -526,8 +528,8 @@ public final class GroupOptions {
    * The number of instances below the newest checkpoint that stay in the log, so that other nodes
    * can learn them. Instances that the oldest kept checkpoint does not cover stay, too, and so do
    * those that an advancing replica still needs. If disk space is short, only the instances above
-   * the newest checkpoint stay; see {@link NodeOptions#maxLogBytes}. A group with a witness keeps
-   * more than twice {@link #windowInstances}, unless the log needs the space.
+   * the newest checkpoint stay; see {@link NodeOptions#maxLogBytes}. A group with a witness also
+   * keeps the instances that no majority has stored yet.
    *
    * <p>Default: 10,000. Increase it if nodes are often away for long and their checkpoints are
    * large.

@@ -147,8 +147,7 @@ final class BadPeersTest {
                 .setHeartbeat(
                     HeartbeatCodec.write(
                             Plain.heartbeat(
-                                odd, odd, List.of(Plain.progress(0, odd, Participation.VOTES))),
-                            false)
+                                odd, odd, List.of(Plain.progress(0, odd, Participation.VOTES))))
                         .setSyncedBatch(odd))
                 .build(),
             HeartbeatCodec.write(new Heartbeats.Grant(odd, 1, odd, MessageSamples.STAMP, odd, 0)));

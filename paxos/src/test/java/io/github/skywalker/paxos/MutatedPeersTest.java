@@ -234,8 +234,7 @@ final class MutatedPeersTest {
                                     Set.of(1001, 1002),
                                     0,
                                     Hosting.OPEN,
-                                    true))),
-                        false)
+                                    true))))
                     .setSyncedBatch(9)));
     envelopes.add(
         HeartbeatCodec.write(new Heartbeats.Grant(5, 1, 100, MessageSamples.STAMP, 3, 0))

@@ -16,6 +16,7 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StopCheck;
 import io.github.skywalker.paxos.virtual.VirtualTime;
+import io.github.skywalker.proto.Envelope;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,36 +113,107 @@ final class WitnessTest {
     assertEquals(2, report(2).master().orElseThrow().member().nodeId());
   }
 
-  /** A checkpoint in place of these values would delete the votes, which are their only copy. */
-  @ParameterizedTest
-  @ValueSource(ints = {1, 2})
-  void aWitnessThatCrashesLearnsItsLastVotesFromTheLog(int window) throws Exception {
-    create(3);
-    cluster.groupOptions =
-        group ->
-            group
-                .maxProposalBytes(200_000)
-                .keptInstances(0)
-                .keptCheckpoints(1)
-                .windowInstances(window);
-    HookedWorld witness = cluster.freshWorld(WITNESS);
-    awaitReady(cluster.start(1), cluster.start(2), cluster.startWitness(WITNESS));
-    cluster.stop(2);
-    write(1, 10);
-    witness.faults = (operation, file) -> new IOException("as the test says");
-    cluster.stop(WITNESS);
-    long last = cluster.node(1).control().local().checkpoint(0).join();
-    Wait.seconds(30).until(() -> deletedUpTo(1) > 0);
-    cluster.stop(1); // Its next ballot does not confirm these votes.
+  private long checkpoint(int node) {
+    return cluster.node(node).control().local().checkpoint(0).join();
+  }
 
-    cluster.start(1);
-    cluster.freshWorld(WITNESS);
-    cluster.startWitness(WITNESS);
+  /** Stops a node without a further write. */
+  private void crash(int node) throws Exception {
+    cluster.world(node).faults = (operation, file) -> new IOException("as the test says");
+    cluster.stop(node);
+    cluster.freshWorld(node);
+  }
+
+  /** Fills the disk of a node until it reports that. */
+  private void fillDisk(int node) {
+    cluster.world(node).full = true;
+    Wait.seconds(30).until(() -> cluster.node(node).health().toString().contains("no space"));
+  }
+
+  /** Lets the witness catch up, and then loses node 1. */
+  private void assertNode2ContinuesWithTheWitness(long last) throws Exception {
     Wait.seconds(30).until(() -> report(WITNESS).chosenUpTo() >= last);
     cluster.stop(1);
-
     cluster.start(2);
     assertHasAll(2);
+  }
+
+  /** After a restart, node 1 does not know that the silent node 3 is a witness. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFullDiskKeepsTheLogFromWhichAWitnessLearnsItsLastVotes(boolean restarts) throws Exception {
+    startAll();
+    cluster.stop(2);
+    write(1, 5);
+    checkpoint(1);
+    write(1, 5);
+    crash(WITNESS);
+    long last = checkpoint(1);
+    if (restarts) {
+      cluster.stop(1);
+      cluster.start(1);
+    }
+    fillDisk(1);
+    Wait.seconds(5).throughout(() -> cluster.node(1).groups().contains(0)); // Time to clean.
+    cluster.stop(1); // Its next ballot does not confirm the last votes.
+
+    cluster.freshWorld(1);
+    cluster.start(1);
+    cluster.startWitness(WITNESS);
+    assertNode2ContinuesWithTheWitness(last);
+  }
+
+  @Test
+  void aWitnessThatVotesAheadOfItsLogGetsACheckpointBelowTheseVotes() throws Exception {
+    startAll();
+    cluster.stop(WITNESS);
+    write(1, 10);
+    checkpoint(1);
+    write(1, 1);
+    long missed = checkpoint(1);
+    fillDisk(1);
+    Wait.seconds(30).until(() -> deletedUpTo(1) >= missed);
+    cluster.world(1).full = false;
+    cluster.stop(2);
+
+    cluster.world(1).loses = Envelope::hasCheckpointOffer;
+    cluster.startWitness(WITNESS);
+    Wait.seconds(30).until(() -> cluster.node(1).health().isReady());
+    write(1, 10);
+    checkpoint(1);
+    write(1, 1);
+    long last = checkpoint(1);
+    cluster.world(1).loses = message -> false;
+    assertNode2ContinuesWithTheWitness(last);
+  }
+
+  /** A start deletes the log below a checkpoint that is ahead of the hint. */
+  @Test
+  void aCheckpointOnAFullDiskLeavesTheLogForTheWitnessAfterACrash() throws Exception {
+    startAll();
+    cluster.stop(2);
+    fillDisk(1);
+    cluster.world(1).loses = Envelope::hasChosen;
+    write(1, 1);
+    crash(WITNESS);
+    long last = checkpoint(1);
+    crash(1);
+
+    cluster.start(1);
+    cluster.startWitness(WITNESS);
+    assertNode2ContinuesWithTheWitness(last);
+  }
+
+  @Test
+  void aFullDiskIsCleanedWhenOnlyTheWitnessHasStoredTheLastValues() throws Exception {
+    startAll();
+    cluster.stop(2);
+    write(1, 5);
+    checkpoint(1);
+    write(1, 5);
+    long last = checkpoint(1);
+    fillDisk(1);
+    Wait.seconds(30).until(() -> deletedUpTo(1) >= last);
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.group;
 
+import static io.github.skywalker.paxos.protocol.life.ReplicaFacts.Presence.UNREPORTED;
+
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Skip;
@@ -24,11 +26,16 @@ import io.github.skywalker.paxos.group.status.ReplicaStatus;
 import io.github.skywalker.paxos.group.survey.StoredWaits;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Replica;
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.paxos.protocol.life.LifeView;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Progress;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -96,10 +103,11 @@ record CheckpointHooks(
   }
 
   @Override
-  public CheckpointSender newSender() {
+  public CheckpointSender newSender(LogCleaner cleaner) {
     return new CheckpointSender(
         kept,
         inUse,
+        cleaner,
         services.peers().network(),
         services.resources().options().maxFrameBytes() / 2,
         life::damaged,
@@ -155,9 +163,32 @@ record CheckpointHooks(
         : services.peers().catchUp().readers().unneededUpTo(context.options().id());
   }
 
+  /**
+   * A member that was not heard since the start may be a witness. The chosen instances count until
+   * that is known, because an idle group without a witness writes no hints.
+   */
   @Override
-  public boolean hasWitness() {
-    return !context.isWitness() && status.roles().hasWitness();
+  public long storedByMajority() {
+    List<ReplicaFacts> members =
+        Members.idsOf(status.view().membership()).stream()
+            .map(node -> services.peers().facts().find(node, context.options().id()))
+            .toList();
+    boolean hasWitness = members.stream().anyMatch(ReplicaFacts::isWitness);
+    List<ReplicaFacts> others =
+        members.stream().filter(member -> member.node() != context.node()).toList();
+    boolean isMember = others.size() < members.size();
+    if (!isMember
+        || others.isEmpty()
+        || (!hasWitness && others.stream().noneMatch(each -> each.presence() == UNREPORTED))) {
+      return Long.MAX_VALUE;
+    }
+    long[] stored =
+        others.stream()
+            .map(ReplicaFacts::progress)
+            .mapToLong(hasWitness ? Progress::storedUpTo : Progress::chosenUpTo)
+            .sorted()
+            .toArray();
+    return stored[members.size() - Majority.of(members.size())]; // With this node's checkpoint.
   }
 
   @Override

@@ -269,7 +269,7 @@ final class HeartbeatLoop {
     FullDisks.Space space = peers.fullDisks.spaceOf(self);
     FullTargets full = peers.shortages.fullTargets(self);
     Heartbeat.Builder out =
-        HeartbeatCodec.write(beat, grants.isWitness(node))
+        HeartbeatCodec.write(beat)
             .setSyncedBatch(resources.storage().log().syncedBatch())
             .setClockJumpMillis(peers.steadyClock.jumpMillis())
             .setDiskFull(space == FullDisks.Space.FULL)

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * Writes the hint of a group with a witness when the group has become idle. Otherwise its last
- * values would stay mere votes on this disk, and the witness could not delete them. Rule W3.
+ * values would stay mere votes on this disk, and the other members could not delete them. Rule W3.
  *
  * <p>Thread: heartbeat loop.
  */
@@ -26,7 +26,6 @@ final class IdleHints {
   void progressed(Group group) {
     boolean isDue =
         group.storedUpTo() < group.view().chosenUpTo()
-            && !group.isWitness()
             && group.view().participation() == Participation.VOTES
             && group.status().roles().hasWitness();
     var _ = isDue ? behind.put(group, Phase.ACTIVE) : behind.remove(group);

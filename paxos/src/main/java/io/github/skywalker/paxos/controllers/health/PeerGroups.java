@@ -303,7 +303,7 @@ public final class PeerGroups {
     return hosted;
   }
 
-  /** The progress of a peer concerns only a witness, which keeps the log for it. Rule W3. */
+  /** The progress of a peer is news only for a witness, which keeps the log for it. Rule W3. */
   private void advance(Peer peer, HostedReplica hosted, long chosen, long stored, long now) {
     boolean isNews = isWitness && (chosen != hosted.chosenUpTo() || stored != hosted.storedUpTo());
     isNews |= chosen < hosted.chosenUpTo(); // A replica has lost values.

@@ -676,7 +676,7 @@ public final class CheckpointScheduler {
             && !replica.onlyLearns()
             && replica.disagreement() == null;
 
-    /** Whether the checkpoint must fail, because the group has halted without its hint. */
+    /** Whether the checkpoint must fail, because a start would delete a needed log. */
     private volatile boolean lacksHint;
 
     /** Thread: apply loop. */
@@ -738,13 +738,14 @@ public final class CheckpointScheduler {
       if (!writer.beginTrials()) {
         return;
       }
-      if ((mayWait || keepsLog()) && hint.storedUpTo() < image.instance()) {
+      if ((mayWait || keepsLog() || cleaner.keepsForWitness(image.instance()))
+          && hint.storedUpTo() < image.instance()) {
         new HintWait(
-                context, replica, hint, cleaner, CheckpointScheduler.this::keepsLog, () -> closed)
+                context, replica, hint, cleaner, mayWait, CheckpointScheduler.this::keepsLog, () -> closed)
             .await(
                 image.instance(),
-                hasHalted -> {
-                  lacksHint = hasHalted;
+                fails -> {
+                  lacksHint = fails;
                   writer.start();
                 });
       } else {
@@ -864,7 +865,7 @@ public final class CheckpointScheduler {
             ? 1
             : options.keptCheckpoints();
     try {
-      kept.keep(count, each -> each == oldest || inUse.mustKeep(each));
+      kept.keep(count, each -> each == oldest || space.mustKeep(each));
     } catch (IOException failed) {
       log.warn("Group {}: old checkpoints could not be deleted.", kept.label(), failed);
     }

@@ -50,6 +50,7 @@ public final class CheckpointSender {
 
   private final GroupCheckpoints checkpoints;
   private final CheckpointPins inUse;
+  private final LogCleaner cleaner;
   private final Network network;
   private final int maxPieceBytes;
   private final SentFileCheck check;
@@ -75,6 +76,7 @@ public final class CheckpointSender {
   public CheckpointSender(
       GroupCheckpoints checkpoints,
       CheckpointPins inUse,
+      LogCleaner cleaner,
       Network network,
       int maxPieceBytes,
       Consumer<Damage> repair,
@@ -87,14 +89,15 @@ public final class CheckpointSender {
     this.mayOffer = mayOffer;
     this.checkpoints = checkpoints;
     this.inUse = inUse;
+    this.cleaner = cleaner;
     this.network = network;
     this.maxPieceBytes = maxPieceBytes;
   }
 
-  /** Offers the newest checkpoint to a node that needs the instances from {@code from} on. */
+  /** Offers a checkpoint to a node that needs the instances from {@code from} on. */
   public void offer(int node, long from) {
-    long newest = checkpoints.newest();
-    if (newest < from) {
+    long offered = needsNoMachines.test(node) ? forWitness(from) : checkpoints.newest();
+    if (offered < from) {
       return;
     }
     try {
@@ -103,14 +106,14 @@ public final class CheckpointSender {
       if (mark != null && !(mark.equals(StateFault.OVERRULED_MARK) && mayOffer.test(node))) {
         return;
       }
-      Sent sent = readFor(node, newest);
+      Sent sent = readFor(node, offered);
       CheckpointOffer.Builder offer = CheckpointOffer.newBuilder();
       // Rules W4, H8. An offer without a name still tells that the instance is deleted (Rule V3).
       if ((!isWitness && mayOffer.test(node)) || needsNoMachines.test(node)) {
         offer.setName(name(sent)).setManifestBytes(sent.bytes.length);
       }
       if (checkpoints.instances().contains(from)) {
-        LastValueMark.read(from == newest ? sent.manifest : checkpoints.manifest(from))
+        LastValueMark.read(from == offered ? sent.manifest : checkpoints.manifest(from))
             .ifPresent(checksum -> offer.setAskedInstance(from).setAskedChecksum(checksum));
       }
       send(node, Envelope.newBuilder().setCheckpointOffer(offer));
@@ -119,9 +122,21 @@ public final class CheckpointSender {
           "Group {}: the checkpoint of instance {} cannot be read, and is not offered to other"
               + " nodes.",
           checkpoints.label(),
-          newest,
+          offered,
           failed);
     }
+  }
+
+  /** A power cut can damage an earlier checkpoint that has shared its sync. Rules W3, C21. */
+  private long forWitness(long from) {
+    for (long instance : cleaner.checkpointsForWitness(from)) {
+      try {
+        return read(instance).manifest.instance();
+      } catch (IOException unreadable) {
+        log.debug("Group {}: a checkpoint is deleted or damaged.", checkpoints.label(), unreadable);
+      }
+    }
+    return checkpoints.newest();
   }
 
   /**

@@ -207,12 +207,17 @@ public final class CheckpointSpace {
     return cleaner.isDiskNearlyFull();
   }
 
+  /** Returns whether a checkpoint is in use, or no stable one has replaced it. Rule W3. */
+  boolean mustKeep(long instance) {
+    return inUse.mustKeep(instance) || instance >= cleaner.stableCheckpoint();
+  }
+
   /** Returns the approximate size of the checkpoints that {@link #dropOld} deletes. */
   public long oldBytes() {
     return mayDelete()
         ? kept.instances().stream()
             .skip(1)
-            .filter(each -> !inUse.mustKeep(each))
+            .filter(each -> !mustKeep(each))
             .mapToLong(kept::estimatedBytes)
             .sum()
         : 0;
@@ -262,7 +267,7 @@ public final class CheckpointSpace {
 
   private void keepOnlyNewest() {
     try {
-      kept.keep(1, inUse::mustKeep);
+      kept.keep(1, this::mustKeep);
     } catch (IOException failed) {
       log.warn("Group {}: old checkpoints could not be deleted.", kept.label(), failed);
     }

@@ -119,7 +119,7 @@ final class CheckpointWriter {
   private void next() {
     try {
       if (!isWanted.getAsBoolean()) {
-        throw new IOException("the group has ended, or has loaded a later checkpoint");
+        throw new IOException("the group has ended, has loaded a later checkpoint, or cannot record its progress");
       }
       Path into = directory();
       if (left.hasNext()) {

@@ -11,7 +11,7 @@ public final class GroupCheckpointing {
 
   /** Creates the parts for transfers, which most replicas never need. */
   public interface Transfers {
-    CheckpointSender newSender();
+    CheckpointSender newSender(LogCleaner cleaner);
 
     CheckpointFetcher newFetcher();
 
@@ -60,7 +60,7 @@ public final class GroupCheckpointing {
   /** Sends checkpoints to other nodes. */
   public synchronized CheckpointSender sending() {
     if (sending == null) {
-      sending = transfers.newSender();
+      sending = transfers.newSender(cleaner);
     }
     return sending;
   }

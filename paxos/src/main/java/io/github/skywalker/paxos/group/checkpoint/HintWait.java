@@ -7,11 +7,12 @@ import java.util.function.Consumer;
 
 /**
  * Delays a checkpoint until the log shows that its instance is chosen. A start deletes the whole
- * log below a checkpoint that is ahead of the hint. A dispute or a wait needs that log, and so does
- * a machine that cannot load the checkpoint. Rules C27, H8, K7.
+ * log below a checkpoint that is ahead of the hint. A dispute, a wait or a witness needs that log,
+ * and so does a machine that cannot load the checkpoint. Rules C27, H8, K7, W3.
  *
  * <p>Thread: group loop, unless a method says otherwise.
  *
+ * @param mayWait whether the checkpoint waits without such a need, if the log has space
  * @param keepsLog whether a dispute or a wait needs the log, and the disk allows that
  */
 record HintWait(
@@ -19,6 +20,7 @@ record HintWait(
     Replica replica,
     LogHint hint,
     LogCleaner cleaner,
+    boolean mayWait,
     BooleanSupplier keepsLog,
     BooleanSupplier isClosed) {
   /**
@@ -33,7 +35,8 @@ record HintWait(
   /**
    * Asks for the hint, and waits for it. Thread: any.
    *
-   * @param then gets whether the group has halted without the hint, as after a failed write
+   * @param then gets whether the checkpoint must fail for lack of the hint: the group has halted,
+   *     or no majority has stored the instance
    */
   void await(long instance, Consumer<Boolean> then) {
     hint.writeSoon();
@@ -43,12 +46,12 @@ record HintWait(
   private void look(long instance, long began, Consumer<Boolean> then) {
     long now = context.clock().nanos();
     long waited = now - began;
-    boolean givesUp =
-        cleaner.isShortOfSpace()
-            ? waited >= PATIENCE_NANOS || !keepsLog.getAsBoolean()
-            : waited >= PATIENCE_NANOS && !hint.isWriting();
+    boolean isShort = cleaner.isShortOfSpace();
+    boolean isForWitness = cleaner.keepsForWitness(instance);
+    boolean waits = isForWitness || keepsLog.getAsBoolean() || (mayWait && !isShort);
+    boolean givesUp = !waits || (waited >= PATIENCE_NANOS && (isShort || !hint.isWriting()));
     boolean isStored = hint.storedUpTo() >= instance;
-    boolean lacksHint = !isStored && replica.haltReason() != null;
+    boolean lacksHint = !isStored && (replica.haltReason() != null || (givesUp && isForWitness));
     if (isClosed.getAsBoolean() || isStored || lacksHint || givesUp) {
       then.accept(lacksHint);
     } else {

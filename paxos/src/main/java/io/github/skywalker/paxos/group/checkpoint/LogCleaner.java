@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * that is kept can be needed at a start, so the log keeps all instances above the oldest one. It
  * also keeps some instances below the newest one, for nodes that lag, and all that an advancing
  * replica still needs (Rule C22). If disk space is short, the log keeps only the instances above
- * the newest checkpoint.
+ * the newest checkpoint. In a group with a witness, a checkpoint replaces the log and the earlier
+ * checkpoints only when a majority has stored its instance (Rule W3).
  *
  * <p>Thread: any.
  */
@@ -36,9 +37,9 @@ public final class LogCleaner {
       return Long.MAX_VALUE;
     }
 
-    /** Returns whether this is a full replica of a group that has a witness. */
-    default boolean hasWitness() {
-      return false;
+    /** Returns the last instance that a majority has stored; unlimited without a witness. */
+    default long storedByMajority() {
+      return Long.MAX_VALUE;
     }
 
     /** Returns whether the checkpoints can still replace the log. It may read the disk. */
@@ -109,18 +110,33 @@ public final class LogCleaner {
     if (!kept.isEmpty()) {
       long newest = kept.get(0);
       long oldest = kept.get(kept.size() - 1);
-      clean(Math.min(Math.min(newest - keptInstances(), oldest), replica.unneededByPeers()));
+      long upTo = Math.min(newest - options.keptInstances(), oldest);
+      clean(Math.min(upTo, replica.unneededByPeers()));
     }
   }
 
   /**
-   * After a crash, a witness learns its last votes again, because its hint lags by up to a window
-   * and one instance. It also compares the value at its hint (Rule V1). A checkpoint in their place
-   * would delete these votes. Rule W3.
+   * Returns the newest checkpoint that may replace the log and the earlier checkpoints; 0 if there
+   * is none. A witness that loads a checkpoint deletes its votes below it, so other members must
+   * have stored these values. Rule W3.
    */
-  private long keptInstances() {
-    long forWitness = replica.hasWitness() ? 2L * options.windowInstances() + 2 : 0;
-    return Math.max(options.keptInstances(), forWitness);
+  long stableCheckpoint() {
+    long stored = replica.storedByMajority();
+    return checkpoints.instances().stream().filter(each -> each <= stored).findFirst().orElse(0L);
+  }
+
+  /** Returns whether a witness may still need the log up to an instance. Rule W3. */
+  boolean keepsForWitness(long instance) {
+    return instance > replica.storedByMajority();
+  }
+
+  /**
+   * Returns the checkpoints from which a witness can continue, the oldest first. A start forgets
+   * which one is stable, but the log was cleaned only up to that one. Rule W3.
+   */
+  List<Long> checkpointsForWitness(long from) {
+    long least = Math.max(from, Math.max(stableCheckpoint(), log.cleanedUpTo(options.id())));
+    return checkpoints.instances().reversed().stream().filter(each -> each >= least).toList();
   }
 
   /** Deletes all instances that the newest checkpoint covers, unless paused. */
@@ -191,7 +207,7 @@ public final class LogCleaner {
 
   private void clean(long covered) {
     // A node that lags must find a log or a checkpoint. Rule C3.
-    long upTo = Math.min(covered, replica.deletableUpTo());
+    long upTo = Math.min(Math.min(covered, stableCheckpoint()), replica.deletableUpTo());
     if (paused || upTo <= Math.max(asked, log.cleanedUpTo(options.id()))) {
       return;
     }

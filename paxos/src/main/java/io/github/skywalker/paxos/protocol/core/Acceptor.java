@@ -37,9 +37,6 @@ final class Acceptor {
   /** The most bytes of values in one part of a promise, unless a single value has more. */
   static final int MAX_PART_BYTES = 1 << 20;
 
-  /** Two of the largest windows. Full members keep more instances than this by default. */
-  static final int MAX_WITNESS_LAG = 2_048;
-
   private final int self;
   private final boolean election;
   private final Grants grants;
@@ -331,10 +328,6 @@ final class Acceptor {
     if (!instances.isChosen(asked.instance())
         && !instances.hasRoomFor(asked.instance(), asked.value())) {
       return false; // Rule Q2. The proposer repeats the Accept.
-    }
-    if (asked.instance() - instances.chosenUpTo() > MAX_WITNESS_LAG && grants.isWitness(self)) {
-      return false; // Rule W3. It may have to catch up by a checkpoint, which would delete the
-      // vote.
     }
     if (asked.ballot().above(promised)) {
       if (election) { // No grant forbids an Accept.

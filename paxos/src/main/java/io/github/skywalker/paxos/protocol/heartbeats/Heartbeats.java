@@ -50,8 +50,7 @@ public final class Heartbeats {
    * @param machines the ids of the group's machines; empty if it has only the usual one
    * @param founders a hash of the ids of the founding members; 0 if it is unknown
    * @param machinesStopped whether the machines have failed, hang or are outdated
-   * @param storedUpTo the {@code chosenUpTo} that the sender would have after a crash; told only to
-   *     witnesses
+   * @param storedUpTo the {@code chosenUpTo} that the sender would have after a crash
    */
   public record GroupProgress(
       int group,

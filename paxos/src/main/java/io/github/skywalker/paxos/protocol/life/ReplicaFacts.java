@@ -60,7 +60,7 @@ public record ReplicaFacts(
   /**
    * The last reported instances of a replica.
    *
-   * @param storedUpTo the chosen instances that outlast a crash; known only to witnesses
+   * @param storedUpTo the chosen instances that outlast a crash
    * @param catchUpTo the values that were chosen before the present contact began
    * @param overdueUpTo the values that were reported as chosen a lease ago
    * @param isCurrent whether the node has told all its changes since the contact began

@@ -34,13 +34,8 @@ public final class HeartbeatCodec {
 
   private HeartbeatCodec() {}
 
-  /**
-   * Encodes a heartbeat. The caller adds the fields that describe its node.
-   *
-   * @param isForWitness whether the heartbeat tells how far this node has stored each group. Rule
-   *     W3.
-   */
-  public static Heartbeat.Builder write(Heartbeats.Heartbeat beat, boolean isForWitness) {
+  /** Encodes a heartbeat. The caller adds the fields that describe its node. */
+  public static Heartbeat.Builder write(Heartbeats.Heartbeat beat) {
     var out =
         Heartbeat.newBuilder()
             .setSentNanos(beat.sentNanos())
@@ -55,7 +50,7 @@ public final class HeartbeatCodec {
           GroupMark.newBuilder()
               .setGroup(mark.group())
               .setChosenUpTo(mark.chosenUpTo())
-              .setStoredUpTo(isForWitness ? mark.storedUpTo() : 0)
+              .setStoredUpTo(mark.storedUpTo())
               .setLearnsOnly(mark.participation() == Participation.LEARNS)
               .setEnded(mark.participation() == Participation.ENDED)
               .addAllMachines(mark.machines())
@@ -72,10 +67,9 @@ public final class HeartbeatCodec {
               .setHosting(io.github.skywalker.proto.Hosting.valueOf(mark.hosting().name())));
     }
     for (Heartbeats.Advance advance : beat.advances()) {
-      out.addAdvancedGroups(advance.group()).addAdvancedChosenUpTo(advance.chosenUpTo());
-      if (isForWitness) {
-        out.addAdvancedStoredUpTo(advance.storedUpTo());
-      }
+      out.addAdvancedGroups(advance.group())
+          .addAdvancedChosenUpTo(advance.chosenUpTo())
+          .addAdvancedStoredUpTo(advance.storedUpTo());
     }
     return out;
   }
@@ -178,6 +172,7 @@ public final class HeartbeatCodec {
   private static List<Heartbeats.Advance> readAdvances(Heartbeat in)
       throws MalformedMessageException {
     int count = in.getAdvancedGroupsCount();
+    // Up to release 0.8, only witnesses get this list. Without a number, the log would not shrink.
     boolean hasStored = in.getAdvancedStoredUpToCount() > 0;
     if (count > Heartbeats.MAX_ADVANCES
         || in.getAdvancedChosenUpToCount() != count
@@ -190,7 +185,7 @@ public final class HeartbeatCodec {
           new Heartbeats.Advance(
               in.getAdvancedGroups(i),
               in.getAdvancedChosenUpTo(i),
-              hasStored ? in.getAdvancedStoredUpTo(i) : 0));
+              hasStored ? in.getAdvancedStoredUpTo(i) : in.getAdvancedChosenUpTo(i)));
     }
     return advances;
   }

@@ -105,11 +105,11 @@ class MessageCodecTest {
                 Plain.progress(1, 10, Participation.LEARNS),
                 Plain.progress(
                     2, 20, Participation.VOTES, Set.of(1001, 1002), -7, Hosting.LEADING, true)),
-            List.of(new Heartbeats.Advance(3, 30, 0), new Heartbeats.Advance(4, 1L << 40, 0)),
+            List.of(new Heartbeats.Advance(3, 30, 29), new Heartbeats.Advance(4, 1L << 40, 0)),
             -1,
             new LinkReport(Set.of(2, 3), Set.of(4), Map.of(3, 450), true, true, Map.of(3, 30_000)),
             new MasterReport(7, Set.of(2, 3)));
-    assertEquals(beat, HeartbeatCodec.read(HeartbeatCodec.write(beat, false).build()));
+    assertEquals(beat, HeartbeatCodec.read(HeartbeatCodec.write(beat).build()));
     Heartbeats.Grant grant = new Heartbeats.Grant(5, 2, 100, MessageSamples.STAMP, 3, 0);
     assertEquals(grant, HeartbeatCodec.read(HeartbeatCodec.write(grant).getGrant()));
   }
