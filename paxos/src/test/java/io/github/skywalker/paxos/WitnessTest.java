@@ -36,6 +36,7 @@ final class WitnessTest {
   private static final int WITNESS = 3;
   private static final int SEGMENT_BYTES = 1 << 20;
   private static final int MAX_LOG_BYTES = 8 * SEGMENT_BYTES;
+  private static final int RESERVE_BYTES = 64 * SEGMENT_BYTES;
   private static final String PADDING = "x".repeat(100_000);
 
   @TempDir Path directory;
@@ -52,7 +53,11 @@ final class WitnessTest {
     // A small window leaves few values in memory.
     cluster.groupOptions =
         group -> group.maxProposalBytes(200_000).keptInstances(0).windowInstances(2);
-    cluster.nodeOptions = node -> node.segmentBytes(SEGMENT_BYTES).maxLogBytes(MAX_LOG_BYTES);
+    cluster.nodeOptions =
+        node ->
+            node.segmentBytes(SEGMENT_BYTES)
+                .maxLogBytes(MAX_LOG_BYTES)
+                .diskReserveBytes(RESERVE_BYTES);
   }
 
   private void startAll() throws Exception {
@@ -126,7 +131,7 @@ final class WitnessTest {
 
   /** Fills the disk of a node until it reports that. */
   private void fillDisk(int node) {
-    cluster.world(node).full = true;
+    cluster.world(node).leaveRoom(RESERVE_BYTES / 2);
     Wait.seconds(30).until(() -> cluster.node(node).health().toString().contains("no space"));
   }
 
@@ -173,7 +178,7 @@ final class WitnessTest {
     long missed = checkpoint(1);
     fillDisk(1);
     Wait.seconds(30).until(() -> deletedUpTo(1) >= missed);
-    cluster.world(1).full = false;
+    cluster.world(1).diskBytes = Long.MAX_VALUE;
     cluster.stop(2);
 
     cluster.world(1).loses = Envelope::hasCheckpointOffer;

@@ -771,7 +771,7 @@ public final class CheckpointScheduler {
     /** Thread: the loop that writes checkpoints. */
     @Override
     public void written(CheckpointManifest manifest) {
-      tidy();
+      tidyUntilStable(manifest.instance(), options.retryPeriod().toNanos());
       loop.execute(() -> report(manifest));
     }
 
@@ -849,6 +849,21 @@ public final class CheckpointScheduler {
   /** Whether a dispute or a wait needs the log, and the disk allows that. Thread: any. */
   private boolean keepsLog() {
     return life.view().keepsLog() && !needsSpace();
+  }
+
+  /** A checkpoint frees space only when it is stable. Rule W3. Thread: the checkpoint loop. */
+  private void tidyUntilStable(long instance, long pause) {
+    boolean repeats = cleaner.keepsForWitness(instance);
+    tidy();
+    if (repeats) {
+      Runnable again =
+          () -> {
+            if (space.mayDelete() && kept.newest() == instance) {
+              tidyUntilStable(instance, Math.min(2 * pause, PAUSE_NANOS));
+            }
+          };
+      loop.execute(() -> loop.at(clock.nanos() + pause, () -> context.checkpointLoop().execute(again)));
+    }
   }
 
   /**
