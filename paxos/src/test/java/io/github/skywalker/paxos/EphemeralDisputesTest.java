@@ -521,6 +521,8 @@ final class EphemeralDisputesTest {
   @ValueSource(booleans = {false, true})
   void aCorrectedReleaseIsRolledOutIfAllMembersWaitAfterADecision(boolean isKeeperReplaced)
       throws IOException {
+    lab.close();
+    lab = FaultyCounters.ephemeralWithWholeLogs(lab.cluster.dataDirectory(0).resolve("second"));
     replaceThirdByWitness();
     beginDispute(0);
     assertEquals(Status.OK, lab.resolve(1, 1).status());

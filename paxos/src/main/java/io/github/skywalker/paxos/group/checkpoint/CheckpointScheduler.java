@@ -741,7 +741,13 @@ public final class CheckpointScheduler {
       if ((mayWait || keepsLog() || cleaner.keepsForWitness(image.instance()))
           && hint.storedUpTo() < image.instance()) {
         new HintWait(
-                context, replica, hint, cleaner, mayWait, CheckpointScheduler.this::keepsLog, () -> closed)
+                context,
+                replica,
+                hint,
+                cleaner,
+                mayWait,
+                CheckpointScheduler.this::keepsLog,
+                () -> closed)
             .await(
                 image.instance(),
                 fails -> {
@@ -862,7 +868,8 @@ public final class CheckpointScheduler {
               tidyUntilStable(instance, Math.min(2 * pause, PAUSE_NANOS));
             }
           };
-      loop.execute(() -> loop.at(clock.nanos() + pause, () -> context.checkpointLoop().execute(again)));
+      loop.execute(
+          () -> loop.at(clock.nanos() + pause, () -> context.checkpointLoop().execute(again)));
     }
   }
 

@@ -119,7 +119,8 @@ final class CheckpointWriter {
   private void next() {
     try {
       if (!isWanted.getAsBoolean()) {
-        throw new IOException("the group has ended, has loaded a later checkpoint, or cannot record its progress");
+        throw new IOException(
+            "the group has ended, has loaded a later checkpoint, or cannot record its progress");
       }
       Path into = directory();
       if (left.hasNext()) {
