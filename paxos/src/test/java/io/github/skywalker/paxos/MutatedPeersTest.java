@@ -126,6 +126,10 @@ final class MutatedPeersTest {
     List<Value> values = List.of(Value.NOOP, MessageSamples.BATCH, MessageSamples.MASTERSHIP);
     stepped.deliver(
         2, MessageCodec.write(GROUP, new Message.Learned(1, values, values.size(), null)));
+    // The silent member may be a witness, so the log stays until a majority has the values.
+    var progress = List.of(Plain.progress(GROUP, values.size(), Participation.VOTES));
+    var heartbeat = HeartbeatCodec.write(Plain.heartbeat(1, 1, progress));
+    stepped.deliver(2, Envelope.newBuilder().setHeartbeat(heartbeat).build());
     CompletableFuture<Long> taken = stepped.node.control().local().checkpoint(GROUP);
     stepped.loop.advance(SteppedNode.STEP_NANOS);
     assertEquals(values.size(), taken.getNow(0L));
