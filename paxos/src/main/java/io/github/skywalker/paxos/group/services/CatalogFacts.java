@@ -13,10 +13,6 @@ public interface CatalogFacts {
 
   CatalogFacts NONE = new CatalogFacts() {};
 
-  /** Returns the name of a group's type; empty if it has none. */
-  default String typeOf(int group) {
-    return "";
-  }
 
   /** Called when a replica has reached the seal of its shard, so that its children can begin. */
   default void onSealed(int group) {}

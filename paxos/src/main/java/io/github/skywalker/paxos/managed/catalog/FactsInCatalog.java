@@ -23,11 +23,6 @@ public record FactsInCatalog(ClusterView view, IntConsumer sealed) implements Ca
     return row == null ? List.of() : row.getConsumersList();
   }
 
-  @Override
-  public String typeOf(int group) {
-    CatalogGroup row = view.catalog().group(group);
-    return row == null ? "" : row.getType();
-  }
 
   @Override
   public boolean hasLostState(int node, boolean isMember) {
