@@ -66,7 +66,7 @@ public final class DisputeCodec {
           && entry.length() > 0
           && verdicts.get(i) == Verdict.EXECUTE) {
         try {
-          var named = DisputeRecord.Decided.parseFrom(entry.payload().slice().position(Long.BYTES));
+          var named = DisputeRecord.Decided.parseFrom(entry.payload().position(Long.BYTES));
           return read(named.toBuilder().setInstance(instance).build());
         } catch (InvalidProtocolBufferException malformed) {
           throw new Invariant.Breach("The decision at instance " + instance + " is malformed");
