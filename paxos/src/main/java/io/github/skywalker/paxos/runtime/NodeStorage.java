@@ -37,60 +37,44 @@ import org.slf4j.LoggerFactory;
  * at each start, so that peers notice that its earlier votes are lost.
  *
  * <p>Thread: any.
+ *
+ * @param directory the stored facts about the node and its peers
+ * @param boot the boot count at the start
+ * @param log the log of all groups
+ * @param copies null if the node keeps its data in memory only, as are the other nullable parts
+ * @param results the place for the events, outputs and answers that wait for their receivers
+ * @param messages the place for the commands of unanswered messages
+ * @param recentOutputs the files for outputs that outlast a crash
  */
-public final class NodeStorage implements Closeable {
+public record NodeStorage(Disk disk, Path dataDirectory, NodeDirectory directory, int boot, LogStore log,
+    @Nullable CheckpointCopies copies, SpillStore results, SpillStore messages, @Nullable PageFile requestIds,
+    @Nullable RecentRecords recentOutputs, @Nullable HistoryFiles history, AtomicBoolean isOpen) implements Closeable {
 
-  private static final Logger log = LoggerFactory.getLogger(NodeStorage.class);
+  private static final Logger logger = LoggerFactory.getLogger(NodeStorage.class);
 
   /** The time from the write of a recent output to its sync, which covers later ones too. */
   private static final long OUTPUT_SYNC_NANOS = 1_000_000_000;
 
-  private final Disk disk;
-  private final Path dataDirectory;
-  private final NodeDirectory directory;
-  private final boolean onDisk;
-  private final LogStore store;
-  private final @Nullable CheckpointCopies copies;
-  private final int boot;
-  private final SpillStore results;
-  private final SpillStore messages;
-  private final @Nullable PageFile requestIds;
-  private final @Nullable RecentRecords recentOutputs;
-  private final @Nullable HistoryFiles history;
-  private final AtomicBoolean open = new AtomicBoolean(true);
-
-  private NodeStorage(
-      NodeOptions options,
-      World world,
-      NodeDirectory directory,
-      LogStore store,
-      @Nullable CheckpointCopies copies,
-      RunLoop background,
-      Executor slowTasks)
-      throws IOException {
-    this.disk = world.disk();
-    this.dataDirectory = options.dataDirectory();
-    this.directory = directory;
-    this.onDisk = options.storage() != NodeOptions.Storage.MEMORY;
-    this.store = store;
-    this.copies = copies;
-    this.boot = (int) directory.bootCount();
+  private static NodeStorage of(NodeOptions options, World world, NodeDirectory directory, LogStore store,
+      @Nullable CheckpointCopies copies, RunLoop background, Executor slowTasks) throws IOException {
+    Disk disk = world.disk();
+    Clock clock = world.clock();
+    Path data = options.dataDirectory();
+    boolean onDisk = copies != null;
     long reserve = options.diskReserveBytes();
     Function<String, @Nullable SpillFiles> spillFiles =
-        name ->
-            onDisk ? new SpillFiles(disk, dataDirectory.resolve(name), reserve, background) : null;
-    this.results = new SpillStore(options.maxResultBytes(), spillFiles.apply("waiting-results"));
-    this.messages = new SpillStore(options.maxBacklogBytes(), spillFiles.apply("waiting-messages"));
-    this.requestIds = onDisk ? new PageFile(disk, dataDirectory, "request-ids", reserve) : null;
-    Clock clock = world.clock();
+        name -> onDisk ? new SpillFiles(disk, data.resolve(name), reserve, background) : null;
     Executor later =
         sync -> background.at(clock.nanos() + OUTPUT_SYNC_NANOS, () -> slowTasks.execute(sync));
-    this.recentOutputs =
-        onDisk ? new RecentRecords(disk, dataDirectory, "recent-outputs", reserve, later) : null;
-    Path past = dataDirectory.resolve("history");
+    Path past = data.resolve("history");
     long bytes = options.maxHistoryBytes();
-    this.history =
-        onDisk ? new HistoryFiles(disk, past, bytes, reserve, clock, background, slowTasks) : null;
+    return new NodeStorage(disk, data, directory, (int) directory.bootCount(), store, copies,
+        new SpillStore(options.maxResultBytes(), spillFiles.apply("waiting-results")),
+        new SpillStore(options.maxBacklogBytes(), spillFiles.apply("waiting-messages")),
+        onDisk ? new PageFile(disk, data, "request-ids", reserve) : null,
+        onDisk ? new RecentRecords(disk, data, "recent-outputs", reserve, later) : null,
+        onDisk ? new HistoryFiles(disk, past, bytes, reserve, clock, background, slowTasks) : null,
+        new AtomicBoolean(true));
   }
 
   /** Opens the data directory and reads the log, or creates both. */
@@ -101,8 +85,7 @@ public final class NodeStorage implements Closeable {
       NodeDirectory none =
           NodeDirectory.inMemory(
               options.clusterName(), options.self().nodeId(), world.freshDataId());
-      return new NodeStorage(
-          options, world, none, new MemoryLogStore(), null, background, slowTasks);
+      return of(options, world, none, new MemoryLogStore(), null, background, slowTasks);
     }
     NodeDirectory directory =
         NodeDirectory.open(
@@ -129,7 +112,7 @@ public final class NodeStorage implements Closeable {
           throw failed;
         }
       }
-      return new NodeStorage(options, world, directory, store, copies, background, slowTasks);
+      return of(options, world, directory, store, copies, background, slowTasks);
     } catch (IOException | RuntimeException failed) {
       directory.close();
       throw failed;
@@ -154,7 +137,7 @@ public final class NodeStorage implements Closeable {
         world.index(index, options.diskReserveBytes()),
         new Progress(
             world.clock(),
-            (done, total) -> log.info("Reading the log: {} of {} MiB", done >> 20, total >> 20)));
+            (done, total) -> logger.info("Reading the log: {} of {} MiB", done >> 20, total >> 20)));
   }
 
   /**
@@ -165,17 +148,13 @@ public final class NodeStorage implements Closeable {
    */
   public boolean chooseFormat(GroupOptions group, int self) throws IOException {
     boolean founds = group.membership().filter(members -> members.contains(self)).isPresent();
-    if (!founds || directory.isFormatConfirmed() || !store.groups().isEmpty()) {
+    if (!founds || directory.isFormatConfirmed() || !log.groups().isEmpty()) {
       return false;
     }
     directory.finalizeFormat(NodeDirectory.NEWEST_FORMAT);
     return true;
   }
 
-  /** Returns the boot count. */
-  public int boot() {
-    return boot;
-  }
 
   /** Returns the checkpoints of a group; null if the node keeps its data in memory only. */
   public @Nullable GroupCheckpoints checkpoints(int group) throws IOException {
@@ -184,43 +163,15 @@ public final class NodeStorage implements Closeable {
 
   /** Returns the groups that have a directory for checkpoints. */
   public SortedSet<Integer> groupsWithDirectory() throws IOException {
-    return onDisk ? GroupCheckpoints.groups(disk, dataDirectory) : new TreeSet<>();
+    return copies != null ? GroupCheckpoints.groups(disk, dataDirectory) : new TreeSet<>();
   }
 
-  /** Returns the log of all groups. */
-  public LogStore log() {
-    return store;
-  }
 
-  /** Returns the place for the events, outputs and answers that wait for their receivers. */
-  public SpillStore results() {
-    return results;
-  }
 
-  /** Returns the place for the commands of unanswered messages. */
-  public SpillStore messages() {
-    return messages;
-  }
 
-  /** Returns the file for request ids; null if the node keeps its data in memory only. */
-  public @Nullable PageFile requestIds() {
-    return requestIds;
-  }
 
-  /** Returns the files for outputs that outlast a crash; null as for {@link #requestIds}. */
-  public @Nullable RecentRecords recentOutputs() {
-    return recentOutputs;
-  }
 
-  /** Returns the history of all groups; null as for {@link #requestIds}. */
-  public @Nullable HistoryFiles history() {
-    return history;
-  }
 
-  /** Returns the stored facts about the node and its peers. */
-  public NodeDirectory directory() {
-    return directory;
-  }
 
   /**
    * Closes the log, unless the log writer has done so, and unlocks the directory. A second call
@@ -228,7 +179,7 @@ public final class NodeStorage implements Closeable {
    */
   @Override
   public void close() throws IOException {
-    if (open.compareAndSet(true, false)) {
+    if (isOpen.compareAndSet(true, false)) {
       try {
         results.close();
         messages.close();
@@ -241,7 +192,7 @@ public final class NodeStorage implements Closeable {
         if (history != null) {
           history.close();
         }
-        store.close();
+        log.close();
       } finally {
         directory.close();
       }
