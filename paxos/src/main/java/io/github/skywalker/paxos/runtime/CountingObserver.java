@@ -22,6 +22,9 @@ public final class CountingObserver implements NodeObserver {
   public final LongAdder commands = new LongAdder();
   public final LongAdder checkpoints = new LongAdder();
   public final LongAdder failedCheckpoints = new LongAdder();
+  public final DurationCounter syncs = new DurationCounter();
+  public final LongAdder syncedRecords = new LongAdder();
+  public final LongAdder syncedBytes = new LongAdder();
   public final Map<RepairCause, Long> repairs = new ConcurrentHashMap<>();
   public final SkippedCommands skipped;
 
@@ -84,6 +87,14 @@ public final class CountingObserver implements NodeObserver {
     users.decided(group, instance, entries);
   }
 
+  @Override
+  public void synced(int records, long bytes, Duration time) {
+    syncs.add(time.toNanos());
+    syncedRecords.add(records);
+    syncedBytes.add(bytes);
+    users.synced(records, bytes, time);
+  }
+
   /* Other events. */
 
   @Override
@@ -91,10 +102,6 @@ public final class CountingObserver implements NodeObserver {
     users.answered(group, status, time);
   }
 
-  @Override
-  public void synced(int records, long bytes, Duration time) {
-    users.synced(records, bytes, time);
-  }
 
   @Override
   public void dropped(int toNode, String reason) {

@@ -11,30 +11,17 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * Observes the log writer of a node. After each sync, it passes the completions to the group loops.
  *
- * <p>Thread: log loop, unless a method says otherwise.
+ * <p>Thread: log loop.
+ *
+ * @param failure completes with the cause when the log cannot be written any more. Thread: any.
  */
-public final class LogObserver implements LogWriter.Observer {
-
-  private final CompletableFuture<IOException> failure = new CompletableFuture<>();
-  private final Loops loops;
-  private final NodeObserver observer;
-  private final DurationCounter syncs = new DurationCounter();
-  private final LongAdder records = new LongAdder();
-  private final LongAdder bytes = new LongAdder();
-
-  LogObserver(Loops loops, NodeObserver observer) {
-    this.loops = loops;
-    this.observer = observer;
-  }
+public record LogObserver(Loops loops, NodeObserver observer, CompletableFuture<IOException> failure) implements LogWriter.Observer {
 
   @Override
-  public void synced(int moreRecords, long moreBytes, long nanos) {
+  public void synced(int records, long bytes, long nanos) {
     loops.batchSynced();
     loops.work().synced(nanos);
-    syncs.add(nanos);
-    records.add(moreRecords);
-    bytes.add(moreBytes);
-    observer.synced(moreRecords, moreBytes, Duration.ofNanos(nanos));
+    observer.synced(records, bytes, Duration.ofNanos(nanos));
   }
 
   @Override
@@ -42,23 +29,7 @@ public final class LogObserver implements LogWriter.Observer {
     failure.complete(why);
   }
 
-  /** Completes with the cause when the log cannot be written any more. Thread: any. */
-  public CompletableFuture<IOException> failure() {
-    return failure;
-  }
 
-  /** Returns the times for writing and syncing each batch. Thread: any. */
-  public Durations syncs() {
-    return syncs.durations();
-  }
 
-  /** Returns the number of records that were synced. Thread: any. */
-  public long records() {
-    return records.sum();
-  }
 
-  /** Returns the size of the records that were synced. Thread: any. */
-  public long bytes() {
-    return bytes.sum();
-  }
 }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: any.
  *
  * @param observer counts the events of the node, and passes them to the observer of the user
- * @param written the totals of the log writer, and its failure
+ * @param written tells the failure of the log writer
  * @param machineShare the connection to the database engines on the volume of the data directory
  * @param storedResults the results that the sessions of all groups keep
  */
@@ -57,7 +57,7 @@ public record NodeResources(
     NodeLabels labels = new NodeLabels(options.self());
     Loops loops = new Loops(world, options);
     CountingObserver observer = new CountingObserver(options.observer(), world.clock());
-    LogObserver written = new LogObserver(loops, observer);
+    LogObserver written = new LogObserver(loops, observer, new CompletableFuture<>());
     BoundAddress address = null;
     NodeStorage storage = null;
     try {

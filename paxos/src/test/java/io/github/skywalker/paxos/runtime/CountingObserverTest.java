@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.time.Duration;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.RepairCause;
 import java.lang.reflect.InvocationHandler;
@@ -23,7 +24,7 @@ final class CountingObserverTest {
           2L,
           boolean.class,
           true,
-          RepairCause.class,
+          Duration.class, Duration.ZERO, RepairCause.class,
           RepairCause.NO_ROOM);
 
   /** Covers all methods of the interface, so that a new one cannot be forgotten. */

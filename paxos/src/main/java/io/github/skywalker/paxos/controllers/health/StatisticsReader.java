@@ -32,16 +32,13 @@ public record StatisticsReader(
   public NodeStatistics read() {
     NodeResources resources = services.resources();
     LogStore log = resources.storage().log();
-    LogObserver written = resources.written();
     CountingObserver events = resources.observer();
     Network.Traffic traffic = services.peers().network().traffic();
     GroupTotals.Figures sums = groups.read();
     return new NodeStatistics(
         proposals(),
         new Log(
-            written.syncs(),
-            written.records(),
-            written.bytes(),
+            events.syncs.durations(), events.syncedRecords.sum(), events.syncedBytes.sum(),
             log.usedBytes(),
             log.condition() != LogStore.Condition.INTACT),
         groups(sums),
