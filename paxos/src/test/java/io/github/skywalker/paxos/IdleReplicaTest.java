@@ -42,7 +42,7 @@ final class IdleReplicaTest {
 
   /** The last 1,000 deleted names, and weak references. */
   private static final Pattern BOUNDED =
-      Pattern.compile("CatalogState.deletedNames|GroupLanes.byGroup|RequestPages.byOwner");
+      Pattern.compile("CatalogState.deletedNames|Lanes.byGroup|RequestPages.byOwner");
 
   private static final int NODES = 3;
 

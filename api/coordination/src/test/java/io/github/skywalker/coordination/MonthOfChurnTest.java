@@ -85,7 +85,7 @@ class MonthOfChurnTest {
       Pattern.compile(
           String.join(
               "|",
-              "GroupLanes.byGroup|RequestPages.byOwner", // Weak references.
+              "Lanes.byGroup|RequestPages.byOwner", // Weak references.
               "(Batch|PositionList|SegmentPositions|ChosenTail|Value)\\..*", // The end of the log.
               "CatchUpServer.streams|ValueStream\\..*", // Swept at 1,024 streams.
               "Grants.sharedBoots", // Cleared at 64 maps.

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.runtime;
 
+import com.google.common.collect.MapMaker;
+import java.util.Map;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RunLoop;
@@ -71,6 +73,9 @@ public final class Lanes {
 
   private final AtomicBoolean isWatching = new AtomicBoolean();
   private final Queue<CompletableFuture<Void>> awaitingIdle = new ThreadSafeQueue<>();
+  /** A lane with tasks is referenced by its {@link Call}. */
+  private final Map<Integer, Lane> byGroup = new MapMaker().weakValues().makeMap();
+
   private volatile Worker current;
   private volatile boolean isClosing;
 
@@ -86,6 +91,11 @@ public final class Lanes {
 
   Lane newLane() {
     return new Lane();
+  }
+
+  /** Returns the one lane of a group, in which a replica also waits for an earlier replica. */
+  Executor of(int group) {
+    return byGroup.computeIfAbsent(group, _ -> new Lane());
   }
 
   /**

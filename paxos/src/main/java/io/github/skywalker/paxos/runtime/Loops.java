@@ -69,7 +69,7 @@ public final class Loops implements AutoCloseable {
    * @param catalogFiles opens the catalog, and writes its checkpoints and digests
    */
   private record ManagedLoops(
-      RunLoop management, Lanes catalog, RunLoop catalogFiles, GroupLanes groupTypes) {}
+      RunLoop management, Lanes catalog, RunLoop catalogFiles, Lanes groupTypes) {}
 
   private final World world;
   private final String threadPrefix;
@@ -86,15 +86,15 @@ public final class Loops implements AutoCloseable {
   private final RunLoop network;
   private final RunLoop writer;
   private final RunLoop monitor;
-  private final GroupLanes checkpoints;
-  private final GroupLanes digests;
+  private final Lanes checkpoints;
+  private final Lanes digests;
   private final Lanes.Surroundings surroundings;
 
   /** The lanes that read captured states: of the checkpoints, the digests and the queries. */
   private final List<Lanes> captured = new CopyOnWriteArrayList<>();
 
   /** Null until a machine captures a query, which most never do. Guarded by {@code this}. */
-  private @Nullable GroupLanes queries;
+  private @Nullable Lanes queries;
 
   private final @Nullable ManagedLoops managed;
   private final TaskLoop callbackLoop;
@@ -127,7 +127,7 @@ public final class Loops implements AutoCloseable {
     this.surroundings = node;
     this.checkpoints = backgroundLanes(name + "-checkpoints", node);
     this.digests = backgroundLanes(name + "-digests", node);
-    captured.addAll(List.of(checkpoints.all, digests.all));
+    captured.addAll(List.of(checkpoints, digests));
     this.managed =
         options.managed().isEmpty()
             ? null
@@ -149,8 +149,8 @@ public final class Loops implements AutoCloseable {
     this.callbacks = options.callbackExecutor().map(this::withFallback).orElse(callbackLoop);
   }
 
-  private static GroupLanes backgroundLanes(String name, Lanes.Surroundings node) {
-    return new GroupLanes(new Lanes(name, node.loops().apply(name), BACKGROUND_LIMITS, node));
+  private static Lanes backgroundLanes(String name, Lanes.Surroundings node) {
+    return new Lanes(name, node.loops().apply(name), BACKGROUND_LIMITS, node);
   }
 
   /**
@@ -266,8 +266,8 @@ public final class Loops implements AutoCloseable {
   public synchronized Executor ofQueries(int group) {
     if (queries == null) {
       String name = threadPrefix + "queries";
-      queries = new GroupLanes(new Lanes(name, world.loop(name), QUERY_LIMITS, surroundings));
-      captured.add(queries.all);
+      queries = new Lanes(name, world.loop(name), QUERY_LIMITS, surroundings);
+      captured.add(queries);
     }
     return queries.of(group);
   }
@@ -290,7 +290,7 @@ public final class Loops implements AutoCloseable {
     return managed == null
         ? passed(List.of(slowTasks()))
         : CompletableFuture.allOf(
-            passed(List.of(managed.catalogFiles)), managed.groupTypes.all.idle());
+            passed(List.of(managed.catalogFiles)), managed.groupTypes.idle());
   }
 
   /** Returns the loop for tasks that can take long. */
@@ -393,7 +393,7 @@ public final class Loops implements AutoCloseable {
       all.add(managed.management);
       all.addAll(managed.catalog.loops());
       all.add(managed.catalogFiles);
-      all.addAll(managed.groupTypes.all.loops());
+      all.addAll(managed.groupTypes.loops());
     }
     all.addAll(List.of(background, slowTasks, callbackLoop));
     return all;
@@ -446,7 +446,7 @@ public final class Loops implements AutoCloseable {
     apply.forEach(Lanes::prepareToClose);
     captured.forEach(Lanes::prepareToClose);
     if (managed != null) {
-      managed.groupTypes.all.prepareToClose();
+      managed.groupTypes.prepareToClose();
     }
     return all();
   }
@@ -475,7 +475,7 @@ public final class Loops implements AutoCloseable {
     apply.forEach(lanes -> writers.removeAll(lanes.loops()));
     writers.remove(callbackLoop);
     captured.stream()
-        .filter(lanes -> lanes != checkpoints.all)
+        .filter(lanes -> lanes != checkpoints)
         .forEach(lanes -> writers.removeAll(lanes.loops()));
     return close(writers, 0);
   }
