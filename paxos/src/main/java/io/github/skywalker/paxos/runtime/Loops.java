@@ -362,18 +362,12 @@ public final class Loops implements AutoCloseable {
       first.add(managed.catalog.idle());
       first.add(passed(List.of(managed.management)));
     }
-    return CompletableFuture.allOf(first.toArray(CompletableFuture<?>[]::new))
+    return Completions.allOf(first.stream())
         .thenCompose(nothing -> passed(List.of(callbackLoop)));
   }
 
   private static CompletableFuture<Void> passed(List<? extends TaskLoop> loops) {
-    CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
-    for (TaskLoop loop : loops) {
-      CompletableFuture<Void> each = new CompletableFuture<>();
-      loop.execute(() -> each.complete(null));
-      all = all.thenCombine(each, (one, other) -> null);
-    }
-    return all;
+    return Completions.allOf(loops.stream().map(loop -> CompletableFuture.runAsync(() -> {}, loop)));
   }
 
   /** Returns whether the calling thread belongs to this node. */

@@ -73,8 +73,7 @@ public final class OpenMachines {
 
   /** Calls {@link MachineLife#end} for all machines. */
   public CompletableFuture<Void> endAll() {
-    return CompletableFuture.allOf(
-        all().stream().map(MachineLife::end).toArray(CompletableFuture<?>[]::new));
+    return Completions.allOf(all().stream().map(MachineLife::end));
   }
 
   /** Closes all machines on the calling thread. All threads of the node must have ended. */

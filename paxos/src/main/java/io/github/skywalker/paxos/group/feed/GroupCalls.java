@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group.feed;
 
+import io.github.skywalker.paxos.runtime.Completions;
 import com.google.protobuf.UnsafeByteOperations;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.FeedPosition;
@@ -107,8 +108,7 @@ public final class GroupCalls {
     try {
       return call.apply(new GroupCalls(group));
     } catch (IllegalArgumentException invalid) {
-      return CompletableFuture.failedFuture(
-          new NodeException(Status.CONFLICT, String.valueOf(invalid.getMessage())));
+      return Completions.failed(Status.CONFLICT, String.valueOf(invalid.getMessage()));
     } catch (NodeException failed) {
       return CompletableFuture.failedFuture(failed);
     }

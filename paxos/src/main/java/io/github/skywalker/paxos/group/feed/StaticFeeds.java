@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.group.feed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
@@ -67,14 +68,13 @@ public final class StaticFeeds implements Destinations<Integer>, Requester {
       boolean needsCatalog = call.hasList() || !key.name().isEmpty();
       Group group = needsCatalog ? null : groups.apply(key.id());
       if (group == null) {
-        return CompletableFuture.failedFuture(
-            new NodeException(
+        return Completions.failed(
                 Status.INVALID_NODE,
                 needsCatalog
                     ? "only managed groups have names and types. Use the id of a static group"
                     : key
                         + " is not open on node "
-                        + resources.labels().ofNode(resources.nodeId())));
+                        + resources.labels().ofNode(resources.nodeId()));
       }
       if (call.hasQuery()) {
         return query(group, call.build());
@@ -126,8 +126,7 @@ public final class StaticFeeds implements Destinations<Integer>, Requester {
           .ask(consistency, GroupCalls.question(group, call, FeedAnswer.getDefaultInstance()))
           .thenApply(Replies::feedAnswer);
     } catch (IllegalArgumentException invalid) {
-      return CompletableFuture.failedFuture(
-          new NodeException(Status.CONFLICT, String.valueOf(invalid.getMessage())));
+      return Completions.failed(Status.CONFLICT, String.valueOf(invalid.getMessage()));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group.life;
 
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.FailedCommand.Replica;
@@ -67,7 +68,7 @@ public final class FailedCommands {
   public CompletableFuture<FailedCommand> describe() {
     MachineFailure failure = life.view().failure();
     if (failure == null) {
-      return CompletableFuture.failedFuture(new NodeException(Status.CONFLICT, noFailure()));
+      return Completions.failed(Status.CONFLICT, noFailure());
     }
     return kept == null
         ? CompletableFuture.completedFuture(describe(failure, Map.of()))

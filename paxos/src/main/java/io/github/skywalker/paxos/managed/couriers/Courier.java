@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed.couriers;
 
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.NodeException;
@@ -211,8 +212,7 @@ final class Courier {
       return answerWithoutGroup(sent, sent.getWaitingCount(), Outcome.NO_GROUP);
     }
     if (step.getCount() == 0 && !group.applier().feed().sent().mayForgetRoutes(step.getTarget())) {
-      return CompletableFuture.failedFuture(
-          new NodeException(Status.UNAVAILABLE, "messages to the former shards have no reply yet"));
+      return Completions.failed(Status.UNAVAILABLE, "messages to the former shards have no reply yet");
     }
     return GroupCalls.propose(
         group, Entry.TOMBSTONE, List.of(FeedStep.newBuilder().setForward(step).build()));
@@ -229,10 +229,10 @@ final class Courier {
 
   /** Tells a group the messages whose replies the sender has executed. */
   private CompletableFuture<?> confirm(CatalogGroup own, SentMessages sent, int to) {
-    return CompletableFuture.allOf(
+    return Completions.allOf(
         sent.getStreamsList().stream()
             .map(stream -> calls.deliver(to, delivery(own, stream)))
-            .toArray(CompletableFuture<?>[]::new));
+            );
   }
 
   private CompletableFuture<?> deliver(CatalogGroup own, SentMessages sent) {
@@ -333,8 +333,7 @@ final class Courier {
   private CompletableFuture<Void> answer(SentMessages sent, int sender, MessageAnswer answer) {
     List<MessageResult> results = answer.getResultsList();
     if (results.isEmpty()) {
-      return CompletableFuture.failedFuture(
-          new NodeException(Status.CANCELLED, "the target has executed no message"));
+      return Completions.failed(Status.CANCELLED, "the target has executed no message");
     }
     FeedStep.Answer.Builder next = FeedStep.Answer.newBuilder().setTarget(target).setSender(sender);
     FeedStep.Builder step = FeedStep.newBuilder();

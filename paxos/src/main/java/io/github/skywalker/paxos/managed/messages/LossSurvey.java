@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed.messages;
 
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.LostMessages;
 import io.github.skywalker.api.LostMessages.Range;
@@ -60,10 +61,10 @@ public record LossSurvey(
     private CompletableFuture<Void> readAll(Stream<CatalogGroup> rows, List<Tables> into) {
       Iterator<CatalogGroup> rest =
           rows.filter(row -> !unchecked.contains(row.getName())).toList().iterator();
-      return CompletableFuture.allOf(
+      return Completions.allOf(
           Stream.generate(() -> readRest(rest, into))
               .limit(READS_AT_ONCE)
-              .toArray(CompletableFuture<?>[]::new));
+              );
     }
 
     private CompletableFuture<Void> readRest(Iterator<CatalogGroup> rest, List<Tables> into) {

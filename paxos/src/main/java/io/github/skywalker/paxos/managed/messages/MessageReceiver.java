@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed.messages;
 
+import io.github.skywalker.paxos.runtime.Completions;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
@@ -40,7 +41,7 @@ public record MessageReceiver(Group group) {
     }
     String tooEarly = executes ? whyTooEarly(machineId, delivery.getRequiredVersion()) : null;
     if (tooEarly != null) {
-      return CompletableFuture.failedFuture(new NodeException(Status.UNAVAILABLE, tooEarly));
+      return Completions.failed(Status.UNAVAILABLE, tooEarly);
     }
     MessageAnswer known;
     try {
