@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed.couriers;
 
+import java.util.Map;
 import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Master;
@@ -65,7 +66,12 @@ final class Courier {
   private final ClientRights rights;
   private final Group group;
   private final String target;
-  private final Offers offers;
+  
+  /**
+   * The last instance whose messages this replica has tried to deliver, for each target that has
+   * waiting messages. Rule O14.
+   */
+  private final Map<String, Long> offers;
 
   /** The size of the results that the target keeps. */
   private int keptBytes;
@@ -80,7 +86,7 @@ final class Courier {
       ClientRights rights,
       Group group,
       String target,
-      Offers offers) {
+      Map<String, Long> offers) {
     this.offers = offers;
     this.view = view;
     this.catalog = catalog;
@@ -105,7 +111,7 @@ final class Courier {
     }
     CatalogGroup own = view.catalog().group(group.id());
     if (sent == null || sent.getWaitingCount() == 0) {
-      offers.forget(target);
+      offers.remove(target);
     }
     // Checked after the messages were read, so that they precede the entry of the next master.
     if (sent == null || own == null || !Lineage.isKnown(own) || !group.view().leads()) {
@@ -257,7 +263,7 @@ final class Courier {
       }
       batch.addCommands(message.getCommand());
     }
-    offers.add(target, sent.getWaiting(batch.getCommandsCount() - 1).getInstance());
+    offers.merge(target, sent.getWaiting(batch.getCommandsCount() - 1).getInstance(), Math::max);
     return calls
         .deliver(sent.getBound(), batch)
         .thenCompose(results -> {
@@ -304,7 +310,7 @@ final class Courier {
       return bind(change);
     }
     return bind(
-        change.setOfferedUpTo(Math.max(master.version(), offers.upTo(target))),
+        change.setOfferedUpTo(Math.max(master.version(), offers.getOrDefault(target, 0L))),
         ProposeOptions.DEFAULT.withMasterVersion(now.masterForUsers().orElseThrow().version()));
   }
 

@@ -113,7 +113,7 @@ public final class Couriers {
     private final Group group;
     private final SentTable sent;
     private final Set<String> busy = new HashSet<>();
-    private final Offers offers = new Offers();
+    private final Map<String, Long> offers = new HashMap<>();
 
     /** Takes true to check all targets, and false for those with waiting messages. */
     private final Batcher<Boolean> wakeUps = new Batcher<>(loop, all -> start(all.contains(true)));
