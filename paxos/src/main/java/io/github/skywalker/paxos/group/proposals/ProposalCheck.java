@@ -123,8 +123,8 @@ public final class ProposalCheck {
   /** The machines that need the time of the group. */
   private final Set<Integer> timedMachines;
 
-  /** The proposals of this group that wait for their result. */
-  private final Quota pending;
+  /** The accepted proposals that wait for their result. {@link Proposals} frees their places. */
+  final Quota pending;
 
   private final RequestBounds ofNode;
 
@@ -184,8 +184,7 @@ public final class ProposalCheck {
   }
 
   /**
-   * Checks all rules that concern an open group. If the proposal is accepted, the caller must call
-   * {@link #release} before it reports the result.
+   * Checks all rules that concern an open group. If the proposal is accepted, the caller must free its place before it reports the result.
    *
    * @param bytes the size of the proposal
    * @param nanos the present time
@@ -236,10 +235,6 @@ public final class ProposalCheck {
             || (isShort(waiting) && facts.unappliedBytes() < options.maxUnappliedBytes() / 2));
   }
 
-  /** See {@link Quota#line}. */
-  RoomLine line() {
-    return pending.line();
-  }
 
   /** Creates the queue of the callers that wait for {@link #hasRoom}. */
   RoomWaiters newWaiters(Executor callbacks) {
@@ -366,10 +361,6 @@ public final class ProposalCheck {
                 "maxPendingProposals or maxPendingBytes"));
   }
 
-  /** See {@link Quota#takeAnyway}. */
-  void takePlaceAnyway() {
-    pending.takeAnyway();
-  }
 
   /**
    * Like {@link #accept}, for an entry that concerns no machine of the user. Any member that votes
@@ -446,20 +437,8 @@ public final class ProposalCheck {
     queue.answered(count, now - since, now);
   }
 
-  /** Frees the place of an accepted proposal. */
-  void release(int count, long bytes) {
-    pending.giveBack(count, bytes);
-  }
 
-  /** Returns the number of accepted proposals that wait for their result. */
-  int pending() {
-    return pending.taken();
-  }
 
-  /** Returns the size of the accepted proposals that wait for their result. */
-  long pendingBytes() {
-    return pending.takenBytes();
-  }
 
   /**
    * Returns whether this node joins a group whose membership it does not know yet. Its proposals

@@ -167,7 +167,7 @@ public final class Proposals {
   /** Call it after places were freed. */
   private void offerRoom() {
     if (waiters == null) {
-      check.line().advance();
+      check.pending.line().advance();
     } else {
       waiters.offerSoon();
     }
@@ -250,7 +250,7 @@ public final class Proposals {
     int machine = first.machine() != 0 ? first.machine() : options.machines().get(0).machineId();
     EntryChecks checks = commands.ofRun(machine, values, run.how());
     if (checks == null) {
-      check.release(values.size(), bytes);
+      check.pending.giveBack(values.size(), bytes);
       return false;
     }
     SessionStep step =
@@ -389,7 +389,7 @@ public final class Proposals {
 
   /** Like {@link #skip}, also if the proposals that wait for the skip have taken all places. */
   public void skipAutomatically(Skip skip, ProposeCallback callback) {
-    check.takePlaceAnyway();
+    check.pending.takeAnyway();
     enqueueBuiltIn(Entry.SKIP, skip.encode(), ofLibrary(callback), clock.nanos());
   }
 
@@ -544,7 +544,7 @@ public final class Proposals {
       Answer answer = answers.get(k);
       Caller caller = answer.caller();
       if (caller.callback() instanceof OfLibrary own) {
-        check.release(own.proposals, caller.bytes());
+        check.pending.giveBack(own.proposals, caller.bytes());
         for (int i = 1; i < own.proposals && results.isObserved(); i++) {
           observe(caller.submittedNanos(), answer.result(), interrupts);
         }
@@ -580,7 +580,7 @@ public final class Proposals {
   private void callAt(List<Answer> answers, int index, Interrupts interrupts) {
     Caller waiting = answers.get(index).caller();
 
-    check.release(1, waiting.bytes()); // Before the callback, which may propose again.
+    check.pending.giveBack(1, waiting.bytes()); // Before the callback, which may propose again.
     ProposeResult result = answers.get(index).result();
     if (result.output() instanceof HeldBytes) {
       // The callback may keep the output, so the list must not keep the callback.
@@ -614,7 +614,7 @@ public final class Proposals {
 
   /** Whether any callbacks are running, or will be called. */
   public boolean hasCallbacks() {
-    return check.pending() > 0 || callbacks.isRunning();
+    return check.pending.taken() > 0 || callbacks.isRunning();
   }
 
   /** Returns the queue of the callbacks, for watching it. */
@@ -623,10 +623,10 @@ public final class Proposals {
   }
 
   public int pending() {
-    return check.pending();
+    return check.pending.taken();
   }
 
   public long pendingBytes() {
-    return check.pendingBytes();
+    return check.pending.takenBytes();
   }
 }

@@ -76,7 +76,7 @@ final class ProposalCheckTest {
   }
 
   private ProposeResult offer(int waiting) {
-    check.release(check.pending(), 0);
+    check.pending.giveBack(check.pending.taken(), 0);
     assertTrue(check.acceptAll(waiting, 0, 0, ProposeOptions.DEFAULT));
     return check.accept(0, ProposeOptions.DEFAULT, now);
   }
