@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves the requests that need no session, and have one answer. Thread: any. */
 final class CallRequests {
+  /** The sender of a request, and the group that answers it. */
+  record Recipient(Requester sender, CatalogGroup row, Group group) {}
+
   private final Member self;
   private final ClusterView view;
   private final NearestReplicas nearest;
@@ -83,13 +86,13 @@ final class CallRequests {
         request.kind() == GroupRequest.Kind.QUERY
             ? OptionalInt.empty()
             : OptionalInt.of(request.machine());
-    QueryAnswers answers =
-        new QueryAnswers(this, attempts, from, request, row, group, sender.maxOutputBytes());
+    Recipient to = new Recipient(from, row, group);
+QueryAnswers answers = new QueryAnswers(this, attempts, to, request, sender.maxOutputBytes());
     Function<byte[], DeferredRead<byte[]>> asked;
     try {
       asked = group.reads().questions(machine);
     } catch (NodeException absent) {
-      request.divide().forEach(single -> answer(from, single, row, group, null, absent));
+      request.divide().forEach(single -> answer(to, single, null, absent));
       return;
     }
     attempts.begun(request.attempt(), answers);
@@ -106,7 +109,7 @@ final class CallRequests {
     int machine = group.versions().machineOf(request.getMachine());
     Callable<byte[]> read = () -> Ints.toByteArray(group.applier().pipeline().versionOf(machine));
     CompletableFuture<?> answer = group.reads().libraryRead(ReadConsistency.LINEARIZABLE, read);
-    answerLater(from, CallRequest.of(request), row, group, answer);
+    answerLater(new Recipient(from, row, group), CallRequest.of(request), answer);
   }
 
   void describe(Requester from, GroupRequest request, CatalogGroup row, Group group) {
@@ -117,7 +120,7 @@ final class CallRequests {
     int machine = group.versions().machineOf(request.getMachine());
     Callable<byte[]> read = () -> group.applier().pipeline().typesOf(machine).getBytes(UTF_8);
     CompletableFuture<?> answer = group.reads().libraryRead(ReadConsistency.LINEARIZABLE, read);
-    answerLater(from, CallRequest.of(request), row, group, answer);
+    answerLater(new Recipient(from, row, group), CallRequest.of(request), answer);
   }
 
   /** Only the master answers, so that the answer is never a node that has lost the mastership. */
@@ -127,7 +130,7 @@ final class CallRequests {
     }
     if (group.status().isMaster()) {
       byte[] answer = NodeInfoCodec.write(List.of(self), view::attributesOf);
-      answerQuery(from, CallRequest.of(request), row, group, answer);
+      answerQuery(new Recipient(from, row, group), CallRequest.of(request), answer);
     } else {
       from.reply(targets.retry(request, row, "node " + view.selfLabel() + " is not master"));
     }
@@ -139,7 +142,7 @@ final class CallRequests {
     }
     List<Member> running = view.runningNodes().map(CatalogNode::getMember).toList();
     byte[] answer = NodeInfoCodec.write(running, view::attributesOf);
-    answerQuery(from, CallRequest.of(request), row, group, answer);
+    answerQuery(new Recipient(from, row, group), CallRequest.of(request), answer);
   }
 
   void callFeed(Requester from, GroupRequest request, CatalogGroup row, Group group)
@@ -148,7 +151,7 @@ final class CallRequests {
         concernsMessages(request)
             ? callReceiver(from, request, group)
             : feeds.call(from, request, row, group, turns);
-    answerLater(from, CallRequest.of(request), row, group, answer);
+    answerLater(new Recipient(from, row, group), CallRequest.of(request), answer);
   }
 
   /**
@@ -178,19 +181,18 @@ final class CallRequests {
     if (row.getId() != Catalog.GROUP) {
       throw new IllegalArgumentException(Replies.INVALID_KIND);
     }
-    answerLater(from, CallRequest.of(request), row, group, creations.create(request, group));
+    answerLater(new Recipient(from, row, group), CallRequest.of(request), creations.create(request, group));
   }
 
   /** Sends an array or held bytes, and releases them. */
-  private void answerQuery(
-      Requester to, CallRequest request, CatalogGroup row, Group group, Object found) {
+  private void answerQuery(Recipient to, CallRequest request, Object found) {
     int length = found instanceof HeldBytes held ? held.length() : ((byte[]) found).length;
     // The answers of the library are bounded one by one, but a client can ask for many.
-    Object answer = to.isClient() ? requireNonNull(results.holdIfLarge(found)) : found;
+    Object answer = to.sender.isClient() ? requireNonNull(results.holdIfLarge(found)) : found;
     if (length <= sender.maxOutputBytes()) {
-      send(to, request, 0, row, group, List.of(answer));
+      send(to, request, 0, List.of(answer));
     } else {
-      to.reply(
+      to.sender.reply(
           Replies.refusal(
               request.message(),
               Status.TOO_LARGE,
@@ -204,49 +206,36 @@ final class CallRequests {
   }
 
   /** Sends the answers to consecutive single requests in one reply. */
-  void send(
-      Requester to,
-      CallRequest request,
-      int first,
-      CatalogGroup row,
-      Group group,
+  void send(Recipient to, CallRequest request, int first,
       List<Object> answers) {
-    int best = nearest.find(request.zone(), row, ResultSender.masterOf(group));
-    sender.send(to, best, request.done(first, answers.size()), answers);
+    int best = nearest.find(request.zone(), to.row, ResultSender.masterOf(to.group));
+sender.send(to.sender, best, request.done(first, answers.size()), answers);
   }
 
   /** Sends the outcome of a single request: its answer, or else its failure. */
-  void answer(
-      Requester to,
-      CallRequest request,
-      CatalogGroup row,
-      Group group,
+  void answer(Recipient to, CallRequest request,
       @Nullable Object found,
       @Nullable Throwable thrown) {
     Throwable failure =
         thrown instanceof CompletionException ? requireNonNull(thrown.getCause()) : thrown;
     switch (failure) {
-      case null -> answerQuery(to, request, row, group, requireNonNull(found));
-      case ShardSplitException _ -> to.reply(targets.sealed(request.message(), row));
+      case null -> answerQuery(to, request, requireNonNull(found));
+      case ShardSplitException _ -> to.sender.reply(targets.sealed(request.message(), to.row));
       case NodeException why when why.status() != Status.CONFLICT ->
-          to.reply(targets.retry(request.message(), row, String.valueOf(why.getMessage())));
+          to.sender.reply(targets.retry(request.message(), to.row, String.valueOf(why.getMessage())));
       default -> {
         String text =
             failure instanceof Error ? failure.toString() : ExceptionText.rawMessage(failure);
-        to.reply(Replies.refusal(request.message(), Status.CONFLICT, text));
+        to.sender.reply(Replies.refusal(request.message(), Status.CONFLICT, text));
       }
     }
   }
 
-  private void answerLater(
-      Requester from,
-      CallRequest request,
-      CatalogGroup row,
-      Group group,
+  private void answerLater(Recipient to, CallRequest request,
       CompletableFuture<?> result) {
     var _ =
         result.whenComplete((found, thrown) -> {
-          answer(from, request, row, group, found, thrown);
+          answer(to, request, found, thrown);
           attempts.answered(request.attempt(), 1);
         });
     attempts.begun(request.attempt(), 1);

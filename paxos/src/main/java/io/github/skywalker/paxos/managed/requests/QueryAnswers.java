@@ -22,10 +22,8 @@ final class QueryAnswers implements QueryTurns.Answers, OpenAttempts.Run {
 
   private final CallRequests calls;
   private final OpenAttempts attempts;
-  private final Requester to;
+  private final CallRequests.Recipient to;
   private final CallRequest request;
-  private final CatalogGroup row;
-  private final Group group;
   private final int maxBytes;
 
   /** The answers for the next reply, from that to the query with the index {@link #first} on. */
@@ -42,24 +40,21 @@ final class QueryAnswers implements QueryTurns.Answers, OpenAttempts.Run {
   QueryAnswers(
       CallRequests calls,
       OpenAttempts attempts,
-      Requester to,
+      CallRequests.Recipient to,
       CallRequest request,
-      CatalogGroup row,
-      Group group,
+      
       int maxOutputBytes) {
     this.calls = calls;
     this.attempts = attempts;
     this.to = to;
     this.request = request;
-    this.row = row;
-    this.group = group;
     this.maxBytes = Math.min(maxOutputBytes, Runs.MAX_BYTES);
   }
 
   @Override
   public void done(int index, @Nullable Object answer, @Nullable Throwable failure) {
     if (!(answer instanceof byte[] small) || small.length > maxBytes) {
-      calls.answer(to, request.single(index), row, group, answer, failure);
+      calls.answer(to, request.single(index),  answer, failure);
       noteSent(index, 1);
       return;
     }
@@ -81,7 +76,7 @@ final class QueryAnswers implements QueryTurns.Answers, OpenAttempts.Run {
     if (!answers.isEmpty()) {
       gathered = List.of();
       gatheredBytes = 0;
-      calls.send(to, request, first, row, group, answers);
+      calls.send(to, request, first,  answers);
       noteSent(first, answers.size());
     }
   }
