@@ -27,23 +27,15 @@ public interface WatchedGroups {
     /** The place of a watch at a shard that its children have replaced. */
     public static final Place SPLIT = new Place(null, true, null, null, true);
 
-    /** Creates the place of a watch at a group that is not split. */
-    Place(
-        @Nullable Group replica,
-        boolean isGone,
-        @Nullable Member better,
-        @Nullable String refusal) {
-      this(replica, isGone, better, refusal, false);
-    }
 
-    /** Creates the place of a watch that is allowed. */
+    /** Creates the place of a watch that is allowed, at a group that is not split. */
     public Place(@Nullable Group replica, boolean isGone, @Nullable Member better) {
-      this(replica, isGone, better, null);
+      this(replica, isGone, better, null, false);
     }
 
     /** Returns the place of a watch that the policy refuses. */
     public static Place refused(String why) {
-      return new Place(null, false, null, why);
+      return new Place(null, false, null, why, false);
     }
 
     /** Returns the place of a static group, which is null if it is not open. */
