@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
@@ -91,7 +92,7 @@ public final class GroupCopies {
     Membership now = parts.view().membership();
     return BuiltInState.apply(now, now.version() + 1, changes)
         .filter(next -> now.version() == version)
-        .flatMap(next -> whyNotRemoved(idsOf(now), next, needed));
+        .flatMap(next -> whyNotRemoved(Members.idsOf(now), next, needed));
   }
 
   /** Returns why an operator must not delete this replica, if it is no member. */
@@ -102,15 +103,12 @@ public final class GroupCopies {
 
   private Optional<String> whyNotRemoved(List<Integer> holders, Membership next, long needed) {
     List<Integer> leaving = holders.stream().filter(node -> !next.contains(node)).toList();
-    Remainder remainder = remainder(leaving, idsOf(next), needed, this::heard);
+    Remainder remainder = remainder(leaving, Members.idsOf(next), needed, this::heard);
     return remainder
         .obstacle(Remainder.Step.REMOVE)
         .map(reason -> remainder.explain(reason, parts.context().labels()));
   }
 
-  private static List<Integer> idsOf(Membership membership) {
-    return membership.members().stream().map(Member::nodeId).toList();
-  }
 
   /**
    * Asks the other replicas now whether a step may be made. Rule I6.

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group.life;
 
+import io.github.skywalker.paxos.runtime.codec.Members;
 import com.google.common.collect.Maps;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Dispute;
@@ -250,7 +251,7 @@ public final class Disputes {
           return;
         }
         List<Integer> members =
-            parts.view().membership().members().stream().map(Member::nodeId).toList();
+            Members.idsOf(parts.view().membership());
         List<Integer> voters =
             members.stream().filter(each -> parts.factsOf(each).votes()).toList();
         List<Integer> all = ReplicaSurvey.read(answers).stranded();

@@ -139,7 +139,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
 
   /** Returns whether all nodes of the cluster can execute an entry with descriptions. */
   public boolean storesTypes() {
-    return services.resources().storage().directory().finalizedFormat() >= FORMAT_WITH_TYPES;
+    return services.finalizedFormat() >= FORMAT_WITH_TYPES;
   }
 
   /* The check of the state. */
