@@ -24,8 +24,8 @@ public final class DigestWork {
   private final BackgroundWork work;
   private final Runnable awaitBudget;
 
-  /** Guarded by this object, as are its rounds. */
-  private final DigestSchedule schedule;
+  /** Guarded by this object, as are its rounds. See {@link #now}. */
+  final DigestSchedule schedule;
 
   /**
    * Creates the work of a node.
@@ -42,29 +42,18 @@ public final class DigestWork {
     this.schedule = new DigestSchedule(clock.nanos());
   }
 
-  DigestSchedule.Rounds newRounds() {
-    return schedule.new Rounds();
-  }
 
   /** Calls the schedule, or the rounds of a group, with the present time. */
   synchronized <T> T now(LongFunction<T> call) {
     return call.apply(clock.nanos());
   }
 
-  /** See {@link DigestSchedule#nextTurn}. */
-  synchronized long nextTurn() {
-    return schedule.nextTurn(clock.nanos());
-  }
 
   /** See {@link DigestSchedule#captured}. */
   synchronized void captured(long nanos) {
     schedule.captured(nanos, clock.nanos());
   }
 
-  /** See {@link DigestSchedule#mayCapture}. */
-  synchronized boolean mayCapture() {
-    return schedule.mayCapture(clock.nanos());
-  }
 
   /** See {@link DigestSchedule.Rounds#begin}. */
   synchronized void begin(DigestSchedule.Rounds rounds) {

@@ -169,7 +169,7 @@ public final class StateComparison {
 
   private synchronized GroupDigests of(int group) {
     return groups.computeIfAbsent(
-        group, _ -> new GroupDigests(node, computing.newRounds(), pauseNanos));
+        group, _ -> new GroupDigests(node, computing.schedule.new Rounds(), pauseNanos));
   }
 
   /* Requests. Rule H23. */
@@ -181,7 +181,7 @@ public final class StateComparison {
 
   /** Returns the time at which a group that is not compared looks at its state again. */
   public long nextTurn() {
-    return computing.nextTurn();
+    return computing.now(computing.schedule::nextTurn);
   }
 
   /**
@@ -355,7 +355,7 @@ public final class StateComparison {
 
   /** See {@link DigestSchedule#mayCapture}. */
   public boolean mayCapture() {
-    return computing.mayCapture();
+    return computing.now(computing.schedule::mayCapture);
   }
 
   /** Returns whether any machine of a group offers a digest. It computes none. */
