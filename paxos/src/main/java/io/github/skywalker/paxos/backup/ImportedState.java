@@ -1,7 +1,7 @@
 package io.github.skywalker.paxos.backup;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.github.skywalker.paxos.group.copy.StateFiles;
+import io.github.skywalker.paxos.group.copy.ImportedFiles;
 import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.proto.FirstState;
 import io.github.skywalker.proto.ImportAnswer;
@@ -66,11 +66,11 @@ final class ImportedState {
     if (!Files.isDirectory(directory)) {
       throw new IOException(directory + " is no directory. Name the one that has the state");
     }
-    List<Item> files = StateFiles.list(source, directory);
+    List<Item> files = ImportedFiles.list(source, directory);
     if (files.isEmpty() && !allowsEmpty) {
       throw new IOException(directory + " has no files. Name the directory that has the state");
     }
-    bytes = StateFiles.bytesOf(files);
+    bytes = ImportedFiles.bytesOf(files);
     return bytes;
   }
 
@@ -80,7 +80,7 @@ final class ImportedState {
 
   /** Computes the fingerprint. */
   void read(LongConsumer progress) throws IOException {
-    StateFiles files = StateFiles.read(source, directory, progress::accept);
+    ImportedFiles files = ImportedFiles.read(source, directory, progress::accept);
     state = FirstState.newBuilder().setFingerprint(files.fingerprint()).build();
   }
 
@@ -102,7 +102,7 @@ final class ImportedState {
     }
     ByteBuffer piece = ByteBuffer.allocate(Math.min(pieceBytes, ImportChannel.PIECE_BYTES));
     Queue<CompletableFuture<byte[]>> sent = new ArrayDeque<>();
-    for (Item item : StateFiles.list(source, directory)) {
+    for (Item item : ImportedFiles.list(source, directory)) {
       try (Disk.DiskFile file = source.open(directory.resolve(item.name()))) {
         long offset = 0;
         int length;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Computes {@link StateFiles} from the contents of files, one file after the other. The sizes of
+ * Computes {@link ImportedFiles} from the contents of files, one file after the other. The sizes of
  * the pieces do not change the result. Not thread-safe.
  */
 public final class StateHasher {
@@ -45,7 +45,7 @@ public final class StateHasher {
   }
 
   /** Appends the rest of a stored file to the present one. */
-  void add(Disk.DiskFile file, StateFiles.Listener listener) throws IOException {
+  void add(Disk.DiskFile file, ImportedFiles.Listener listener) throws IOException {
     for (int bytes; (bytes = file.read(block, size())) > 0; ) {
       if (!block.hasRemaining()) {
         hashBlock();
@@ -74,7 +74,7 @@ public final class StateHasher {
   }
 
   /** Returns the files that have ended. It must be the last call. */
-  public StateFiles finish() {
-    return new StateFiles(List.copyOf(files), ByteString.copyFrom(all.hash().asBytes()));
+  public ImportedFiles finish() {
+    return new ImportedFiles(List.copyOf(files), ByteString.copyFrom(all.hash().asBytes()));
   }
 }

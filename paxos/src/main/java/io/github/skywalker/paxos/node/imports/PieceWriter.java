@@ -1,7 +1,7 @@
 package io.github.skywalker.paxos.node.imports;
 
 import com.google.protobuf.ByteString;
-import io.github.skywalker.paxos.group.copy.StateFiles;
+import io.github.skywalker.paxos.group.copy.ImportedFiles;
 import io.github.skywalker.paxos.group.copy.StateHasher;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
 import java.io.IOException;
@@ -44,18 +44,18 @@ final class PieceWriter {
   }
 
   /** Like {@link StagedState#verify}. */
-  List<Item> verify(StagedState state, ByteString fingerprint, StateFiles.Listener listener)
+  List<Item> verify(StagedState state, ByteString fingerprint, ImportedFiles.Listener listener)
       throws IOException {
     Sequence last = take(state);
     if (last != null) {
       last.hasher().endFile(last.file());
-      StateFiles arrived = last.hasher().finish();
+      ImportedFiles arrived = last.hasher().finish();
       // An earlier call, whose source has changed, may have left further bytes or files.
       List<Item> sizes =
           arrived.files().stream().map(file -> new Item(file.name(), file.size(), 0)).toList();
       if (arrived.fingerprint().equals(fingerprint)
           && state.disk().exists(state.files())
-          && StateFiles.list(state.disk(), state.files()).equals(sizes)) {
+          && ImportedFiles.list(state.disk(), state.files()).equals(sizes)) {
         return arrived.files();
       }
     }

@@ -2,7 +2,7 @@ package io.github.skywalker.paxos.node.imports;
 
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.StateMachine;
-import io.github.skywalker.paxos.group.copy.StateFiles;
+import io.github.skywalker.paxos.group.copy.ImportedFiles;
 import io.github.skywalker.proto.LoadedFiles;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
 import io.github.skywalker.storage.checkpoint.DeclaredFiles;
@@ -43,12 +43,12 @@ record StagedState(Disk disk, Path directory) {
   }
 
   long bytes() throws IOException {
-    return disk.exists(files()) ? StateFiles.bytesOf(StateFiles.list(disk, files())) : 0;
+    return disk.exists(files()) ? ImportedFiles.bytesOf(ImportedFiles.list(disk, files())) : 0;
   }
 
   /** Stores a piece. Callers with the same state may write the same piece again. */
   void write(String name, long offset, ByteString data) throws IOException {
-    StateFiles.checkName(files(), "", name);
+    ImportedFiles.checkName(files(), "", name);
     Path path = files().resolve(name);
     disk.createDirectories(DurableFiles.parent(path));
     try (Disk.DiskFile file = disk.open(path)) {
@@ -65,9 +65,9 @@ record StagedState(Disk disk, Path directory) {
   }
 
   /** Reads all files, and deletes them unless they have the fingerprint. */
-  List<Item> verify(ByteString fingerprint, StateFiles.Listener listener) throws IOException {
+  List<Item> verify(ByteString fingerprint, ImportedFiles.Listener listener) throws IOException {
     disk.createDirectories(files());
-    StateFiles found = StateFiles.read(disk, files(), listener);
+    ImportedFiles found = ImportedFiles.read(disk, files(), listener);
     if (!found.fingerprint().equals(fingerprint)) {
       delete();
       throw new IOException(
@@ -118,7 +118,7 @@ record StagedState(Disk disk, Path directory) {
     linked.forEach((name, crc) -> immutable.put(prefix + name, crc));
     Path checkpoint = kept.begin(1, List.of());
     try {
-      for (Item file : StateFiles.list(disk, files())) {
+      for (Item file : ImportedFiles.list(disk, files())) {
         share(files().resolve(file.name()), checkpoint.resolve(prefix + file.name()));
       }
       kept.seal(

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
-import io.github.skywalker.paxos.group.copy.StateFiles;
+import io.github.skywalker.paxos.group.copy.ImportedFiles;
 import io.github.skywalker.storage.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ final class StatePrint {
     state.disk().createDirectories(directory);
     try (Checkpoint.Snapshot snapshot = checkpoint.capture()) {
       snapshot.writeTo(directory);
-      return Optional.of(StateFiles.read(state.disk(), directory, _ -> {}).fingerprint());
+      return Optional.of(ImportedFiles.read(state.disk(), directory, _ -> {}).fingerprint());
     } finally {
       DurableFiles.deleteTreeIfExists(state.disk(), directory);
     }

@@ -11,7 +11,7 @@ import io.github.skywalker.api.MachineSupplier;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.TypeDescription;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.group.copy.StateFiles;
+import io.github.skywalker.paxos.group.copy.ImportedFiles;
 import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.LoadedFiles;
@@ -303,7 +303,7 @@ final class StateTrial {
 
   private long bytesOf(StateMachine machine, int machines) {
     String prefix = machines == 1 ? "" : GroupCheckpoints.machinePrefix(machine.machineId());
-    return StateFiles.bytesOf(
+    return ImportedFiles.bytesOf(
         files.stream().filter(file -> file.name().startsWith(prefix)).toList());
   }
 
@@ -329,14 +329,14 @@ final class StateTrial {
   }
 
   private void requireUnchanged() throws IOException {
-    List<Item> now = StateFiles.list(state.disk(), state.files());
+    List<Item> now = ImportedFiles.list(state.disk(), state.files());
     boolean isSame = now.size() == files.size();
     for (int i = 0; isSame && i < files.size(); i++) {
       Item before = files.get(i);
       isSame =
           now.get(i).equals(new Item(before.name(), before.size(), 0))
               && (loaded.containsImmutable(before.name())
-                  || StateFiles.read(state.disk(), state.files(), before.name()).equals(before));
+                  || ImportedFiles.read(state.disk(), state.files(), before.name()).equals(before));
     }
     if (!isSame) {
       throw new UnfitException(

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.github.skywalker.paxos.group.copy.StateFiles;
+import io.github.skywalker.paxos.group.copy.ImportedFiles;
 import io.github.skywalker.storage.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +24,7 @@ class PieceWriterTest {
   @TempDir Path directory;
   private final byte[] large = new byte[600_000];
   private final PieceWriter writer = new PieceWriter();
-  private StateFiles source;
+  private ImportedFiles source;
   private StagedState state;
   private long readBytes;
 
@@ -34,7 +34,7 @@ class PieceWriterTest {
     Path files = Files.createDirectory(directory.resolve("source"));
     Files.write(files.resolve("a"), large);
     Files.createFile(files.resolve("b"));
-    source = StateFiles.read(new FileDisk(), files, bytes -> {});
+    source = ImportedFiles.read(new FileDisk(), files, bytes -> {});
     state = new StagedState(new FileDisk(), directory.resolve("state"));
   }
 

@@ -16,7 +16,7 @@ import java.util.List;
  * @param fingerprint differs if a name or a content differs. A CRC would not do: it is the same for
  *     all files that end with their own CRC.
  */
-public record StateFiles(List<Item> files, ByteString fingerprint) {
+public record ImportedFiles(List<Item> files, ByteString fingerprint) {
   /** Leaves room for the files that the library adds to a checkpoint. */
   private static final int MAX_FILES = CheckpointManifest.MAX_FILES - 100;
 
@@ -68,7 +68,7 @@ public record StateFiles(List<Item> files, ByteString fingerprint) {
   }
 
   /** Reads all files below a directory. */
-  public static StateFiles read(Disk disk, Path directory, Listener listener) throws IOException {
+  public static ImportedFiles read(Disk disk, Path directory, Listener listener) throws IOException {
     List<String> names = list(disk, directory).stream().map(Item::name).toList();
     return read(disk, directory, names, listener);
   }
@@ -78,7 +78,7 @@ public record StateFiles(List<Item> files, ByteString fingerprint) {
     return read(disk, directory, List.of(name), bytes -> {}).files().get(0);
   }
 
-  private static StateFiles read(Disk disk, Path directory, List<String> names, Listener listener)
+  private static ImportedFiles read(Disk disk, Path directory, List<String> names, Listener listener)
       throws IOException {
     StateHasher hasher = new StateHasher();
     for (String name : names) {
