@@ -25,9 +25,9 @@ final class CapturedReads {
   private static final Logger log = LoggerFactory.getLogger(CapturedReads.class);
 
   /** A read with its captured state. */
-  record Job(PendingRead read, DeferredRead<?> reading) {
+  record Job(PendingRead read, DeferredRead<?> deferred) {
     void release() {
-      requireNonNull(reading.release()).run();
+      requireNonNull(deferred.release()).run();
     }
   }
 
@@ -89,7 +89,7 @@ final class CapturedReads {
       hasTurn = job != null;
     }
     if (job != null) {
-      job.read.finish(job.reading, results);
+      job.read.finish(job.deferred, results);
       synchronized (this) {
         isOverdue = false;
       }

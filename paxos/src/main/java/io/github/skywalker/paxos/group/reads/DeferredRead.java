@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record DeferredRead<T>(Supplier<T> result, @Nullable Runnable release) {
 
-  /** Returns a reading of the same state. Its function decides whether to compute this result. */
+  /** Returns a read of the same state. Its function decides whether to compute this result. */
   public <R> DeferredRead<R> then(Function<Supplier<T>, R> function) {
     return new DeferredRead<>(() -> function.apply(result), release);
   }

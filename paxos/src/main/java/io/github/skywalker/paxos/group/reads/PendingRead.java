@@ -60,12 +60,12 @@ final class PendingRead {
   @Nullable DeferredRead<?> run(Long applied, SpillStore store) {
     try {
       Object found = function == null ? applied : function.call();
-      if (found instanceof DeferredRead<?> reading) {
-        if (reading.release() != null) {
+      if (found instanceof DeferredRead<?> deferred) {
+        if (deferred.release() != null) {
           isCaptured = true;
-          return reading;
+          return deferred;
         }
-        found = reading.result().get();
+        found = deferred.result().get();
       }
       keep(found, store);
     } catch (Throwable fault) {

@@ -140,9 +140,9 @@ final class QueryTurns {
 
     @Override
     public DeferredRead<Object> call() {
-      DeferredRead<byte[]> reading = asked.queries.apply(index);
-      boolean isCaptured = reading.release() != null;
-      return reading.then(machine ->
+      DeferredRead<byte[]> deferred = asked.queries.apply(index);
+      boolean isCaptured = deferred.release() != null;
+      return deferred.then(machine ->
           asked.from.isGone() || mustWait(this)
               ? NOT_ASKED
               : hold(this, isCaptured ? compute(machine) : machine.get()));
