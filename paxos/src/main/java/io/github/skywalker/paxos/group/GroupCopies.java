@@ -1,7 +1,5 @@
 package io.github.skywalker.paxos.group;
 
-import io.github.skywalker.paxos.runtime.codec.Members;
-import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.NodeException;
@@ -19,6 +17,7 @@ import io.github.skywalker.paxos.protocol.life.Remainder;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.protocol.life.Survey;
 import io.github.skywalker.paxos.protocol.life.Waiters;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.proto.MachinesTold;
 import java.util.Comparator;
 import java.util.List;
@@ -108,7 +107,6 @@ public final class GroupCopies {
         .obstacle(Remainder.Step.REMOVE)
         .map(reason -> remainder.explain(reason, parts.context().labels()));
   }
-
 
   /**
    * Asks the other replicas now whether a step may be made. Rule I6.

@@ -102,7 +102,6 @@ public final class CountingObserver implements NodeObserver {
     users.answered(group, status, time);
   }
 
-
   @Override
   public void dropped(int toNode, String reason) {
     users.dropped(toNode, reason);

@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.runtime;
 
 import com.google.common.collect.MapMaker;
-import java.util.Map;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RunLoop;
@@ -10,6 +9,7 @@ import io.github.skywalker.util.ThreadSafeQueue;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -73,6 +73,7 @@ public final class Lanes {
 
   private final AtomicBoolean isWatching = new AtomicBoolean();
   private final Queue<CompletableFuture<Void>> awaitingIdle = new ThreadSafeQueue<>();
+
   /** A lane with tasks is referenced by its {@link Call}. */
   private final Map<Integer, Lane> byGroup = new MapMaker().weakValues().makeMap();
 

@@ -1,12 +1,10 @@
 package io.github.skywalker.paxos.runtime;
 
 import io.github.skywalker.api.NodeObserver;
-import io.github.skywalker.api.NodeStatistics.Durations;
 import io.github.skywalker.storage.LogWriter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Observes the log writer of a node. After each sync, it passes the completions to the group loops.
@@ -15,7 +13,9 @@ import java.util.concurrent.atomic.LongAdder;
  *
  * @param failure completes with the cause when the log cannot be written any more. Thread: any.
  */
-public record LogObserver(Loops loops, NodeObserver observer, CompletableFuture<IOException> failure) implements LogWriter.Observer {
+public record LogObserver(
+    Loops loops, NodeObserver observer, CompletableFuture<IOException> failure)
+    implements LogWriter.Observer {
 
   @Override
   public void synced(int records, long bytes, long nanos) {
@@ -28,8 +28,4 @@ public record LogObserver(Loops loops, NodeObserver observer, CompletableFuture<
   public void failed(IOException why) {
     failure.complete(why);
   }
-
-
-
-
 }

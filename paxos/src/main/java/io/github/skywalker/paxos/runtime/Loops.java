@@ -289,8 +289,7 @@ public final class Loops implements AutoCloseable {
   public CompletableFuture<Void> opened() {
     return managed == null
         ? passed(List.of(slowTasks()))
-        : CompletableFuture.allOf(
-            passed(List.of(managed.catalogFiles)), managed.groupTypes.idle());
+        : CompletableFuture.allOf(passed(List.of(managed.catalogFiles)), managed.groupTypes.idle());
   }
 
   /** Returns the loop for tasks that can take long. */
@@ -362,12 +361,12 @@ public final class Loops implements AutoCloseable {
       first.add(managed.catalog.idle());
       first.add(passed(List.of(managed.management)));
     }
-    return Completions.allOf(first.stream())
-        .thenCompose(nothing -> passed(List.of(callbackLoop)));
+    return Completions.allOf(first.stream()).thenCompose(nothing -> passed(List.of(callbackLoop)));
   }
 
   private static CompletableFuture<Void> passed(List<? extends TaskLoop> loops) {
-    return Completions.allOf(loops.stream().map(loop -> CompletableFuture.runAsync(() -> {}, loop)));
+    return Completions.allOf(
+        loops.stream().map(loop -> CompletableFuture.runAsync(() -> {}, loop)));
   }
 
   /** Returns whether the calling thread belongs to this node. */

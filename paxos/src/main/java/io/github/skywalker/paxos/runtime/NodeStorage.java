@@ -46,17 +46,35 @@ import org.slf4j.LoggerFactory;
  * @param messages the place for the commands of unanswered messages
  * @param recentOutputs the files for outputs that outlast a crash
  */
-public record NodeStorage(Disk disk, Path dataDirectory, NodeDirectory directory, int boot, LogStore log,
-    @Nullable CheckpointCopies copies, SpillStore results, SpillStore messages, @Nullable PageFile requestIds,
-    @Nullable RecentRecords recentOutputs, @Nullable HistoryFiles history, AtomicBoolean isOpen) implements Closeable {
+public record NodeStorage(
+    Disk disk,
+    Path dataDirectory,
+    NodeDirectory directory,
+    int boot,
+    LogStore log,
+    @Nullable CheckpointCopies copies,
+    SpillStore results,
+    SpillStore messages,
+    @Nullable PageFile requestIds,
+    @Nullable RecentRecords recentOutputs,
+    @Nullable HistoryFiles history,
+    AtomicBoolean isOpen)
+    implements Closeable {
 
   private static final Logger logger = LoggerFactory.getLogger(NodeStorage.class);
 
   /** The time from the write of a recent output to its sync, which covers later ones too. */
   private static final long OUTPUT_SYNC_NANOS = 1_000_000_000;
 
-  private static NodeStorage of(NodeOptions options, World world, NodeDirectory directory, LogStore store,
-      @Nullable CheckpointCopies copies, RunLoop background, Executor slowTasks) throws IOException {
+  private static NodeStorage of(
+      NodeOptions options,
+      World world,
+      NodeDirectory directory,
+      LogStore store,
+      @Nullable CheckpointCopies copies,
+      RunLoop background,
+      Executor slowTasks)
+      throws IOException {
     Disk disk = world.disk();
     Clock clock = world.clock();
     Path data = options.dataDirectory();
@@ -68,7 +86,13 @@ public record NodeStorage(Disk disk, Path dataDirectory, NodeDirectory directory
         sync -> background.at(clock.nanos() + OUTPUT_SYNC_NANOS, () -> slowTasks.execute(sync));
     Path past = data.resolve("history");
     long bytes = options.maxHistoryBytes();
-    return new NodeStorage(disk, data, directory, (int) directory.bootCount(), store, copies,
+    return new NodeStorage(
+        disk,
+        data,
+        directory,
+        (int) directory.bootCount(),
+        store,
+        copies,
         new SpillStore(options.maxResultBytes(), spillFiles.apply("waiting-results")),
         new SpillStore(options.maxBacklogBytes(), spillFiles.apply("waiting-messages")),
         onDisk ? new PageFile(disk, data, "request-ids", reserve) : null,
@@ -137,7 +161,8 @@ public record NodeStorage(Disk disk, Path dataDirectory, NodeDirectory directory
         world.index(index, options.diskReserveBytes()),
         new Progress(
             world.clock(),
-            (done, total) -> logger.info("Reading the log: {} of {} MiB", done >> 20, total >> 20)));
+            (done, total) ->
+                logger.info("Reading the log: {} of {} MiB", done >> 20, total >> 20)));
   }
 
   /**
@@ -155,7 +180,6 @@ public record NodeStorage(Disk disk, Path dataDirectory, NodeDirectory directory
     return true;
   }
 
-
   /** Returns the checkpoints of a group; null if the node keeps its data in memory only. */
   public @Nullable GroupCheckpoints checkpoints(int group) throws IOException {
     return copies == null ? null : copies.checkpointsOf(group);
@@ -165,13 +189,6 @@ public record NodeStorage(Disk disk, Path dataDirectory, NodeDirectory directory
   public SortedSet<Integer> groupsWithDirectory() throws IOException {
     return copies != null ? GroupCheckpoints.groups(disk, dataDirectory) : new TreeSet<>();
   }
-
-
-
-
-
-
-
 
   /**
    * Closes the log, unless the log writer has done so, and unlocks the directory. A second call

@@ -2,12 +2,12 @@ package io.github.skywalker.paxos.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.time.Duration;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.RepairCause;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,9 @@ final class CountingObserverTest {
           2L,
           boolean.class,
           true,
-          Duration.class, Duration.ZERO, RepairCause.class,
+          Duration.class,
+          Duration.ZERO,
+          RepairCause.class,
           RepairCause.NO_ROOM);
 
   /** Covers all methods of the interface, so that a new one cannot be forgotten. */

@@ -15,7 +15,6 @@ import io.github.skywalker.api.NodeStatistics.Repairs;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.group.services.NodeServices;
 import io.github.skywalker.paxos.runtime.CountingObserver;
-import io.github.skywalker.paxos.runtime.LogObserver;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.RequestBounds;
@@ -38,7 +37,9 @@ public record StatisticsReader(
     return new NodeStatistics(
         proposals(),
         new Log(
-            events.syncs.durations(), events.syncedRecords.sum(), events.syncedBytes.sum(),
+            events.syncs.durations(),
+            events.syncedRecords.sum(),
+            events.syncedBytes.sum(),
             log.usedBytes(),
             log.condition() != LogStore.Condition.INTACT),
         groups(sums),

@@ -68,7 +68,8 @@ public record ImportedFiles(List<Item> files, ByteString fingerprint) {
   }
 
   /** Reads all files below a directory. */
-  public static ImportedFiles read(Disk disk, Path directory, Listener listener) throws IOException {
+  public static ImportedFiles read(Disk disk, Path directory, Listener listener)
+      throws IOException {
     List<String> names = list(disk, directory).stream().map(Item::name).toList();
     return read(disk, directory, names, listener);
   }
@@ -78,8 +79,8 @@ public record ImportedFiles(List<Item> files, ByteString fingerprint) {
     return read(disk, directory, List.of(name), bytes -> {}).files().get(0);
   }
 
-  private static ImportedFiles read(Disk disk, Path directory, List<String> names, Listener listener)
-      throws IOException {
+  private static ImportedFiles read(
+      Disk disk, Path directory, List<String> names, Listener listener) throws IOException {
     StateHasher hasher = new StateHasher();
     for (String name : names) {
       try (Disk.DiskFile file = disk.open(directory.resolve(name))) {

@@ -42,18 +42,15 @@ public final class DigestWork {
     this.schedule = new DigestSchedule(clock.nanos());
   }
 
-
   /** Calls the schedule, or the rounds of a group, with the present time. */
   synchronized <T> T now(LongFunction<T> call) {
     return call.apply(clock.nanos());
   }
 
-
   /** See {@link DigestSchedule#captured}. */
   synchronized void captured(long nanos) {
     schedule.captured(nanos, clock.nanos());
   }
-
 
   /** See {@link DigestSchedule.Rounds#begin}. */
   synchronized void begin(DigestSchedule.Rounds rounds) {

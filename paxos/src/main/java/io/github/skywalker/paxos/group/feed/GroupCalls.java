@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.group.feed;
 
-import io.github.skywalker.paxos.runtime.Completions;
 import com.google.protobuf.UnsafeByteOperations;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.FeedPosition;
@@ -16,6 +15,7 @@ import io.github.skywalker.network.feed.FeedCodec;
 import io.github.skywalker.network.requests.ShardSplitException;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.reads.DeferredRead;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.proto.ConsumerPosition;
 import io.github.skywalker.proto.EventPosition;
 import io.github.skywalker.proto.FeedAnswer;

@@ -2,8 +2,6 @@ package io.github.skywalker.paxos.group.feed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.github.skywalker.paxos.runtime.Completions;
-import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.feed.FeedCalls;
@@ -16,6 +14,7 @@ import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Watches;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.status.GroupView;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.FeedCall;
@@ -69,12 +68,10 @@ public final class StaticFeeds implements Destinations<Integer>, Requester {
       Group group = needsCatalog ? null : groups.apply(key.id());
       if (group == null) {
         return Completions.failed(
-                Status.INVALID_NODE,
-                needsCatalog
-                    ? "only managed groups have names and types. Use the id of a static group"
-                    : key
-                        + " is not open on node "
-                        + resources.labels().ofNode(resources.nodeId()));
+            Status.INVALID_NODE,
+            needsCatalog
+                ? "only managed groups have names and types. Use the id of a static group"
+                : key + " is not open on node " + resources.labels().ofNode(resources.nodeId()));
       }
       if (call.hasQuery()) {
         return query(group, call.build());

@@ -27,7 +27,6 @@ public interface WatchedGroups {
     /** The place of a watch at a shard that its children have replaced. */
     public static final Place SPLIT = new Place(null, true, null, null, true);
 
-
     /** Creates the place of a watch that is allowed, at a group that is not split. */
     public Place(@Nullable Group replica, boolean isGone, @Nullable Member better) {
       this(replica, isGone, better, null, false);

@@ -1,10 +1,8 @@
 package io.github.skywalker.paxos.group.life;
 
-import io.github.skywalker.paxos.runtime.codec.Members;
 import com.google.common.collect.Maps;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Dispute;
-import io.github.skywalker.api.Member;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
@@ -17,6 +15,7 @@ import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.life.Evidence;
 import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.paxos.runtime.codec.Members;
 import io.github.skywalker.proto.MachinesAsked;
 import io.github.skywalker.proto.MachinesTold;
 import io.github.skywalker.util.Invariant;
@@ -250,8 +249,7 @@ public final class Disputes {
         if (hasEnded() || endIfDecided()) {
           return;
         }
-        List<Integer> members =
-            Members.idsOf(parts.view().membership());
+        List<Integer> members = Members.idsOf(parts.view().membership());
         List<Integer> voters =
             members.stream().filter(each -> parts.factsOf(each).votes()).toList();
         List<Integer> all = ReplicaSurvey.read(answers).stranded();

@@ -15,7 +15,6 @@ import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.Quota;
 import io.github.skywalker.util.RequestBounds;
-import io.github.skywalker.util.RoomLine;
 import io.github.skywalker.util.RoomWaiters;
 import java.util.List;
 import java.util.Optional;
@@ -184,7 +183,8 @@ public final class ProposalCheck {
   }
 
   /**
-   * Checks all rules that concern an open group. If the proposal is accepted, the caller must free its place before it reports the result.
+   * Checks all rules that concern an open group. If the proposal is accepted, the caller must free
+   * its place before it reports the result.
    *
    * @param bytes the size of the proposal
    * @param nanos the present time
@@ -234,7 +234,6 @@ public final class ProposalCheck {
         && (waiting == 0
             || (isShort(waiting) && facts.unappliedBytes() < options.maxUnappliedBytes() / 2));
   }
-
 
   /** Creates the queue of the callers that wait for {@link #hasRoom}. */
   RoomWaiters newWaiters(Executor callbacks) {
@@ -361,7 +360,6 @@ public final class ProposalCheck {
                 "maxPendingProposals or maxPendingBytes"));
   }
 
-
   /**
    * Like {@link #accept}, for an entry that concerns no machine of the user. Any member that votes
    * may propose it.
@@ -436,9 +434,6 @@ public final class ProposalCheck {
     queue.setShortNanos(shortWaitNanos());
     queue.answered(count, now - since, now);
   }
-
-
-
 
   /**
    * Returns whether this node joins a group whose membership it does not know yet. Its proposals

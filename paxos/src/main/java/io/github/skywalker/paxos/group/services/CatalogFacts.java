@@ -13,7 +13,6 @@ public interface CatalogFacts {
 
   CatalogFacts NONE = new CatalogFacts() {};
 
-
   /** Called when a replica has reached the seal of its shard, so that its children can begin. */
   default void onSealed(int group) {}
 

@@ -23,7 +23,6 @@ public record FactsInCatalog(ClusterView view, IntConsumer sealed) implements Ca
     return row == null ? List.of() : row.getConsumersList();
   }
 
-
   @Override
   public boolean hasLostState(int node, boolean isMember) {
     CatalogNode row = view.catalog().node(node);

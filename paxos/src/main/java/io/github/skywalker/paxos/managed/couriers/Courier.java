@@ -1,10 +1,7 @@
 package io.github.skywalker.paxos.managed.couriers;
 
-import java.util.Map;
-import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Master;
-import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Entry;
@@ -21,6 +18,7 @@ import io.github.skywalker.paxos.managed.catalog.ShardNames;
 import io.github.skywalker.paxos.managed.messages.MessageCalls;
 import io.github.skywalker.paxos.managed.messages.MessageReceiver;
 import io.github.skywalker.paxos.managed.requests.ClientRights;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageAnswer;
@@ -35,6 +33,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +65,7 @@ final class Courier {
   private final ClientRights rights;
   private final Group group;
   private final String target;
-  
+
   /**
    * The last instance whose messages this replica has tried to deliver, for each target that has
    * waiting messages. Rule O14.
@@ -218,7 +217,8 @@ final class Courier {
       return answerWithoutGroup(sent, sent.getWaitingCount(), Outcome.NO_GROUP);
     }
     if (step.getCount() == 0 && !group.applier().feed().sent().mayForgetRoutes(step.getTarget())) {
-      return Completions.failed(Status.UNAVAILABLE, "messages to the former shards have no reply yet");
+      return Completions.failed(
+          Status.UNAVAILABLE, "messages to the former shards have no reply yet");
     }
     return GroupCalls.propose(
         group, Entry.TOMBSTONE, List.of(FeedStep.newBuilder().setForward(step).build()));
@@ -236,9 +236,7 @@ final class Courier {
   /** Tells a group the messages whose replies the sender has executed. */
   private CompletableFuture<?> confirm(CatalogGroup own, SentMessages sent, int to) {
     return Completions.allOf(
-        sent.getStreamsList().stream()
-            .map(stream -> calls.deliver(to, delivery(own, stream)))
-            );
+        sent.getStreamsList().stream().map(stream -> calls.deliver(to, delivery(own, stream))));
   }
 
   private CompletableFuture<?> deliver(CatalogGroup own, SentMessages sent) {

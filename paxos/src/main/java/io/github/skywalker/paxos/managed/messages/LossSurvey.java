@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.managed.messages;
 
-import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.LostMessages;
 import io.github.skywalker.api.LostMessages.Range;
@@ -8,6 +7,7 @@ import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.messages.MessageLosses.Tables;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.MessageImage;
 import io.github.skywalker.util.ExceptionText;
@@ -61,10 +61,7 @@ public record LossSurvey(
     private CompletableFuture<Void> readAll(Stream<CatalogGroup> rows, List<Tables> into) {
       Iterator<CatalogGroup> rest =
           rows.filter(row -> !unchecked.contains(row.getName())).toList().iterator();
-      return Completions.allOf(
-          Stream.generate(() -> readRest(rest, into))
-              .limit(READS_AT_ONCE)
-              );
+      return Completions.allOf(Stream.generate(() -> readRest(rest, into)).limit(READS_AT_ONCE));
     }
 
     private CompletableFuture<Void> readRest(Iterator<CatalogGroup> rest, List<Tables> into) {

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.managed.messages;
 
-import io.github.skywalker.paxos.runtime.Completions;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
@@ -11,6 +10,7 @@ import io.github.skywalker.machine.feed.HeldMessages;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.feed.GroupCalls;
 import io.github.skywalker.paxos.group.versions.GroupVersions;
+import io.github.skywalker.paxos.runtime.Completions;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageAnswer;
 import io.github.skywalker.proto.MessageCall;

@@ -87,7 +87,7 @@ final class CallRequests {
             ? OptionalInt.empty()
             : OptionalInt.of(request.machine());
     Recipient to = new Recipient(from, row, group);
-QueryAnswers answers = new QueryAnswers(this, attempts, to, request, sender.maxOutputBytes());
+    QueryAnswers answers = new QueryAnswers(this, attempts, to, request, sender.maxOutputBytes());
     Function<byte[], DeferredRead<byte[]>> asked;
     try {
       asked = group.reads().questions(machine);
@@ -181,7 +181,8 @@ QueryAnswers answers = new QueryAnswers(this, attempts, to, request, sender.maxO
     if (row.getId() != Catalog.GROUP) {
       throw new IllegalArgumentException(Replies.INVALID_KIND);
     }
-    answerLater(new Recipient(from, row, group), CallRequest.of(request), creations.create(request, group));
+    answerLater(
+        new Recipient(from, row, group), CallRequest.of(request), creations.create(request, group));
   }
 
   /** Sends an array or held bytes, and releases them. */
@@ -206,23 +207,22 @@ QueryAnswers answers = new QueryAnswers(this, attempts, to, request, sender.maxO
   }
 
   /** Sends the answers to consecutive single requests in one reply. */
-  void send(Recipient to, CallRequest request, int first,
-      List<Object> answers) {
+  void send(Recipient to, CallRequest request, int first, List<Object> answers) {
     int best = nearest.find(request.zone(), to.row, ResultSender.masterOf(to.group));
-sender.send(to.sender, best, request.done(first, answers.size()), answers);
+    sender.send(to.sender, best, request.done(first, answers.size()), answers);
   }
 
   /** Sends the outcome of a single request: its answer, or else its failure. */
-  void answer(Recipient to, CallRequest request,
-      @Nullable Object found,
-      @Nullable Throwable thrown) {
+  void answer(
+      Recipient to, CallRequest request, @Nullable Object found, @Nullable Throwable thrown) {
     Throwable failure =
         thrown instanceof CompletionException ? requireNonNull(thrown.getCause()) : thrown;
     switch (failure) {
       case null -> answerQuery(to, request, requireNonNull(found));
       case ShardSplitException _ -> to.sender.reply(targets.sealed(request.message(), to.row));
       case NodeException why when why.status() != Status.CONFLICT ->
-          to.sender.reply(targets.retry(request.message(), to.row, String.valueOf(why.getMessage())));
+          to.sender.reply(
+              targets.retry(request.message(), to.row, String.valueOf(why.getMessage())));
       default -> {
         String text =
             failure instanceof Error ? failure.toString() : ExceptionText.rawMessage(failure);
@@ -231,8 +231,7 @@ sender.send(to.sender, best, request.done(first, answers.size()), answers);
     }
   }
 
-  private void answerLater(Recipient to, CallRequest request,
-      CompletableFuture<?> result) {
+  private void answerLater(Recipient to, CallRequest request, CompletableFuture<?> result) {
     var _ =
         result.whenComplete((found, thrown) -> {
           answer(to, request, found, thrown);

@@ -1,10 +1,7 @@
 package io.github.skywalker.paxos.managed.requests;
 
 import io.github.skywalker.network.requests.CallRequest;
-import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Runs;
-import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.proto.CatalogGroup;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -42,7 +39,6 @@ final class QueryAnswers implements QueryTurns.Answers, OpenAttempts.Run {
       OpenAttempts attempts,
       CallRequests.Recipient to,
       CallRequest request,
-      
       int maxOutputBytes) {
     this.calls = calls;
     this.attempts = attempts;
@@ -54,7 +50,7 @@ final class QueryAnswers implements QueryTurns.Answers, OpenAttempts.Run {
   @Override
   public void done(int index, @Nullable Object answer, @Nullable Throwable failure) {
     if (!(answer instanceof byte[] small) || small.length > maxBytes) {
-      calls.answer(to, request.single(index),  answer, failure);
+      calls.answer(to, request.single(index), answer, failure);
       noteSent(index, 1);
       return;
     }
@@ -76,7 +72,7 @@ final class QueryAnswers implements QueryTurns.Answers, OpenAttempts.Run {
     if (!answers.isEmpty()) {
       gathered = List.of();
       gatheredBytes = 0;
-      calls.send(to, request, first,  answers);
+      calls.send(to, request, first, answers);
       noteSent(first, answers.size());
     }
   }
