@@ -41,12 +41,15 @@ final class Link {
   /** The shortest pause between attempts to reach a peer that is no longer needed. */
   private static final long RARE_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private final Peer peer;
-  private final PeerAddresses addresses;
-  private final Lane lane;
+  final Peer peer;
+  final PeerAddresses addresses;
+  final Lane lane;
+
+  /** Thread: any. */
+  final Outbox outbox;
+
   private final NetworkContext node;
   private final EventLoop loop;
-  private final Outbox outbox;
   private final Backoff backoff;
   private State state = State.RESTING;
 
@@ -76,33 +79,9 @@ final class Link {
     outbox.accepting(lane == Lane.BULK);
   }
 
-  /**
-   * Adds a message to the queue. Thread: any.
-   *
-   * @param isFirst whether the message is sent before all others that wait
-   * @return null, or the reason why the message was dropped
-   */
-  @Nullable String offer(OutgoingMessage message, boolean isFirst) {
-    return outbox.offer(message, isFirst);
-  }
-
-  /** Returns the size of the messages that wait. Thread: any. */
-  long queuedBytes() {
-    return outbox.queuedBytes();
-  }
-
   /** The node at the other end of the connection, or null if there is none. */
   @Nullable Identity other() {
     return state == State.OPEN ? other : null;
-  }
-
-  /** Whether the log names the peer as a member with this address. */
-  boolean isLogged(Member address) {
-    return addresses.isLogged(address);
-  }
-
-  boolean isStale(int boot) {
-    return peer.isStale(boot);
   }
 
   /** Connects now, unless a connection is open or being established. */
@@ -300,7 +279,7 @@ final class Link {
   }
 
   private void begin(Member address) {
-    OutgoingConnection attempt = new OutgoingConnection(node, this, address, lane);
+    OutgoingConnection attempt = new OutgoingConnection(node, this, address);
     connection = attempt;
     addresses.tried(address);
     attempt.connect();
@@ -308,7 +287,7 @@ final class Link {
 
   private void beginSecond(@Nullable Member address) {
     if (second == null && address != null) {
-      OutgoingConnection attempt = new OutgoingConnection(node, this, address, lane);
+      OutgoingConnection attempt = new OutgoingConnection(node, this, address);
       second = attempt;
       addresses.tried(address);
       attempt.connect();
@@ -352,7 +331,7 @@ final class Link {
 
   private void dropWaiting(String reason) {
     for (int left = outbox.clear(); left > 0; left--) {
-      peer.dropped(reason);
+      node.reporter().dropped(peer.nodeId, reason);
     }
   }
 

@@ -81,7 +81,7 @@ public final class NettyNetwork implements Network {
 
   private void send(int node, Lane lane, OutgoingMessage message, boolean isFirst) {
     Peer peer = peers.find(node);
-    String reason = peer == null ? "unknown node" : peer.link(lane).offer(message, isFirst);
+    String reason = peer == null ? "unknown node" : peer.link(lane).outbox.offer(message, isFirst);
     if (reason != null) {
       reporter.dropped(node, reason);
     }

@@ -4,7 +4,6 @@ import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Admission.Verdict;
 import io.github.skywalker.network.FrameDecoder.Payload;
-import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.proto.Hello;
 import io.netty.channel.ChannelHandlerContext;
 import org.jspecify.annotations.Nullable;
@@ -20,18 +19,15 @@ final class OutgoingConnection extends Connection {
   /** The id of the expected node, and the address that this connection leads to. */
   final Member address;
 
-  private final Lane lane;
-
   private boolean established;
 
   /** The reason why the connection has failed; null if none is known. */
   private volatile @Nullable String failure;
 
-  OutgoingConnection(NetworkContext node, Link link, Member address, Lane lane) {
+  OutgoingConnection(NetworkContext node, Link link, Member address) {
     super(node);
     this.link = link;
     this.address = address;
-    this.lane = lane;
   }
 
   /** Starts to connect. The link gets the result. */
@@ -64,7 +60,7 @@ final class OutgoingConnection extends Connection {
       refused(flaw);
       return;
     }
-    send(handshake.introduction(lane, address, link.isLogged(address)));
+    send(handshake.introduction(link.lane, address, link.addresses.isLogged(address)));
   }
 
   @Override
@@ -100,7 +96,7 @@ final class OutgoingConnection extends Connection {
     open();
     loops.adopt(
         channel(),
-        ConnectionLoops.Use.of(lane),
+        ConnectionLoops.Use.of(link.lane),
         () -> {
           StallDetector.watchSending(channel(), transport.timeouts.stallMillis(), this::close);
           loops.onNetworkLoop(() -> begin(peer));
@@ -108,7 +104,7 @@ final class OutgoingConnection extends Connection {
   }
 
   private void begin(Identity peer) {
-    if (link.isStale(peer.boot())) {
+    if (link.peer.isStale(peer.boot())) {
       refused(STALE_BOOT);
     } else if (!isClosed()) {
       link.opened(this, peer);

@@ -18,7 +18,7 @@ final class Peer {
 
   private static final Logger log = LoggerFactory.getLogger(Peer.class);
 
-  private final int nodeId;
+  final int nodeId;
   private final PeerAddresses addresses;
   private final Reporter reporter;
   private final Receiver receiver;
@@ -52,7 +52,7 @@ final class Peer {
 
   /** Returns the size of the messages that wait for the slower one of the links. Thread: any. */
   long longestQueueBytes() {
-    return Math.max(prompt.queuedBytes(), bulk.queuedBytes());
+    return Math.max(prompt.outbox.queuedBytes(), bulk.outbox.queuedBytes());
   }
 
   /** Returns the link of a lane. Thread: any. */
@@ -198,10 +198,6 @@ final class Peer {
       receiver.outgoingChanged(nodeId, false);
     }
     update();
-  }
-
-  void dropped(String reason) {
-    reporter.dropped(nodeId, reason);
   }
 
   void close() {
