@@ -135,7 +135,7 @@ final class IncomingConnection extends Connection {
             .build();
     if (hello.getClient()) {
       open();
-      incomingConnections.ended(this, null);
+      incomingConnections.ended(this);
       String name = withOrigin("a client");
       // A node without a policy needs the name too, for the nodes to which it relays.
       String certifiedName =
@@ -160,7 +160,7 @@ final class IncomingConnection extends Connection {
 
   @Override
   void admitted(Identity admitted) {
-    Peer known = incomingConnections.peerOf(admitted);
+    Peer known = incomingConnections.peers.findOrAdd(admitted.member());
     if (known.isStale(admitted.boot())) {
       refused(STALE_BOOT);
       return;
@@ -178,7 +178,11 @@ final class IncomingConnection extends Connection {
 
   @Override
   void ended() {
-    incomingConnections.ended(this, peer);
+    incomingConnections.ended(this);
+    Peer known = peer == null ? null : incomingConnections.peers.find(peer.nodeId());
+    if (known != null) {
+      known.remove(this);
+    }
   }
 
   @NotInlined

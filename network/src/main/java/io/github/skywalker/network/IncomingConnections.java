@@ -6,7 +6,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts incoming connections, up to a limit. At the limit, a new connection replaces the oldest
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class IncomingConnections extends ChannelInitializer<Channel> {
 
   private final NetworkContext node;
-  private final Peers peers;
+  final Peers peers;
 
   /** The clients, which do not count towards the limit of connections after their handshake. */
   final ClientConnections clients;
@@ -65,11 +64,6 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
     return count;
   }
 
-  /** Returns the peer for an admitted node, and adds it if it is unknown. */
-  Peer peerOf(Identity admitted) {
-    return peers.findOrAdd(admitted.member());
-  }
-
   /**
    * Called when the handshake of a connection is complete. Raises the limit of its frames, which
    * was the size of a handshake message until then.
@@ -95,18 +89,11 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
             });
   }
 
-  /**
-   * Called when a connection has ended.
-   *
-   * @param peer the node at the other end; null if it did not complete its handshake
-   */
-  void ended(IncomingConnection incoming, @Nullable Identity peer) {
+  /** Called when a connection has ended, or has become that of a client. */
+  void ended(IncomingConnection incoming) {
     greeting.remove(incoming);
     open.remove(incoming);
     count = greeting.size() + open.size();
-    if (peer != null) {
-      peers.removeConnection(peer.nodeId(), incoming);
-    }
   }
 
   void close() {

@@ -79,14 +79,6 @@ final class Peers {
     return known != null ? known : add(member, AddressSource.PEERS);
   }
 
-  /** Called when an incoming connection of a node has ended. */
-  void removeConnection(int node, IncomingConnection connection) {
-    Peer known = peers.get(node);
-    if (known != null) {
-      known.remove(connection);
-    }
-  }
-
   /** Removes all nodes and closes their connections. */
   void close() {
     peers.values().forEach(Peer::close);
