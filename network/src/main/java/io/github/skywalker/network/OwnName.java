@@ -44,7 +44,7 @@ public final class OwnName {
     InetSocketAddress found =
         refresh(await(address, "to listen on its port " + address.getPort(), 0));
     String host = address.getHostString();
-    long attempts = isNumeric(host) ? 0 : limit.toMillis() / PAUSE_MILLIS;
+    long attempts = Resolver.isNumeric(host) ? 0 : limit.toMillis() / PAUSE_MILLIS;
     for (long attempt = 0; !isLocal(found.getAddress()); attempt++) {
       if (attempt == attempts) {
         throw notLocal(found, limit);
@@ -71,7 +71,7 @@ public final class OwnName {
         "Cannot listen on "
             + NetUtil.toSocketAddressString(host, address.getPort())
             + ": "
-            + (isNumeric(host)
+            + (Resolver.isNumeric(host)
                 ? "this computer does not have that address"
                 : "the name has resolved to no address of this computer for "
                     + waited.toSeconds()
@@ -94,10 +94,6 @@ public final class OwnName {
         .findFirst()
         .map(local -> new InetSocketAddress(local, address.getPort()))
         .orElse(address);
-  }
-
-  private static boolean isNumeric(String host) {
-    return NetUtil.createByteArrayFromIpAddressString(host) != null;
   }
 
   /** Asks the kernel, which also accepts some addresses that no interface has. */

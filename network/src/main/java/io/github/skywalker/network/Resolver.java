@@ -59,16 +59,8 @@ final class Resolver implements AutoCloseable {
    * @param found receives the address, which is unresolved if the name does not exist
    */
   void resolve(String host, int port, int turn, Executor loop, Consumer<InetSocketAddress> found) {
-    byte[] numbers = NetUtil.createByteArrayFromIpAddressString(host);
-    if (numbers != null) {
-      try {
-        boolean hasScope = host.indexOf('%') >= 0; // The number or name of a network interface.
-        InetAddress address =
-            hasScope ? InetAddress.getByName(host) : InetAddress.getByAddress(numbers);
-        found.accept(new InetSocketAddress(address, port));
-      } catch (UnknownHostException noSuchInterface) {
-        found.accept(InetSocketAddress.createUnresolved(host, port));
-      }
+    if (isNumeric(host)) {
+      found.accept(lookUp(host, port, turn));
       return;
     }
     Dialer.executeUnlessClosed(
@@ -119,9 +111,8 @@ final class Resolver implements AutoCloseable {
    * this method uses another spelling every two seconds, and the given one only if that fails.
    */
   static List<InetAddress> lookUpAll(String host) {
-    boolean isNumeric = NetUtil.createByteArrayFromIpAddressString(host) != null;
     String spelled =
-        isNumeric ? host : spelling(host, Math.floorDiv(Clock.SYSTEM.nanos(), FRESH_NANOS));
+        isNumeric(host) ? host : spelling(host, Math.floorDiv(Clock.SYSTEM.nanos(), FRESH_NANOS));
     List<InetAddress> found = lookUpAs(host, spelled);
     return found.isEmpty() ? lookUpAs(host, host) : found;
   }
@@ -130,12 +121,16 @@ final class Resolver implements AutoCloseable {
     try {
       List<InetAddress> all = new ArrayList<>();
       for (InetAddress each : InetAddress.getAllByName(spelled)) {
-        all.add(named(host, each));
+        all.add(isNumeric(host) ? each : named(host, each));
       }
       return Collections.unmodifiableList(all);
     } catch (UnknownHostException unknown) {
       return List.of();
     }
+  }
+
+  static boolean isNumeric(String host) {
+    return NetUtil.createByteArrayFromIpAddressString(host) != null;
   }
 
   /** Returns a name in which the bits of a number select the case of the first letters. */
@@ -153,9 +148,6 @@ final class Resolver implements AutoCloseable {
 
   /** Returns an address with the given spelling of its name, for messages. */
   private static InetAddress named(String host, InetAddress address) throws UnknownHostException {
-    if (NetUtil.createByteArrayFromIpAddressString(host) != null) {
-      return address;
-    }
     return address instanceof Inet6Address scoped && scoped.getScopeId() != 0
         ? Inet6Address.getByAddress(host, address.getAddress(), scoped.getScopeId())
         : InetAddress.getByAddress(host, address.getAddress());
