@@ -57,10 +57,9 @@ final class PlainConnections {
   static void probe(
       TcpTransport transport,
       InetSocketAddress peer,
-      Consumer<Channel> encryption,
       Consumer<Boolean> lacksTls) {
     Probe probe = new Probe();
-    ChannelFuture connected = transport.open(peer, encryption, probe);
+    ChannelFuture connected = transport.open(peer, true, probe);
     connected.addListener(done -> {
       if (done.isSuccess()) {
         connected.channel().closeFuture().addListener(closed -> lacksTls.accept(!probe.hasMetTls));

@@ -1,5 +1,7 @@
 package io.github.skywalker.network;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.skywalker.api.Address;
 import io.github.skywalker.util.ExceptionText;
 import io.netty.bootstrap.Bootstrap;
@@ -112,11 +114,10 @@ final class TcpTransport {
       ChannelHandler handler,
       BooleanSupplier isWanted,
       Consumer<String> failed) {
-    BiConsumer<InetSocketAddress, Consumer<Channel>> open =
-        (address, encryption) -> {
+    BiConsumer<InetSocketAddress, Boolean> open = (address, isEncrypted) -> {
           if (isWanted.getAsBoolean()) {
             ChannelFuture opened =
-                open(address, encryption, new FrameDecoder(maxFrameBytes), handler);
+                open(address, isEncrypted, new FrameDecoder(maxFrameBytes), handler);
             opened.addListener(done ->
                 Optional.ofNullable(done.cause()).map(TcpTransport::reason).ifPresent(failed));
           }
@@ -127,8 +128,10 @@ final class TcpTransport {
             return;
           } else if (address.isUnresolved()) {
             failed.accept("the host name cannot be resolved");
-          } else {
-            Tls.prepare(tls, this, address, encryption -> open.accept(address, encryption));
+          } else if (tls == null || tls.plain == null) {
+        open.accept(address, tls != null);
+      } else {
+        PlainConnections.probe(this, address, lacksTls -> open.accept(address, !lacksTls));
           }
         };
     resolver.resolve(to.host(), to.port(), turn, loop, resolved);
@@ -141,12 +144,14 @@ final class TcpTransport {
 
   /** Begins to connect a channel with these handlers, behind the one for its encryption. */
   ChannelFuture open(
-      InetSocketAddress address, Consumer<Channel> encryption, ChannelHandler... handlers) {
+      InetSocketAddress address, boolean isEncrypted, ChannelHandler... handlers) {
     ChannelHandler pipeline =
         new ChannelInitializer<Channel>() {
           @Override
           protected void initChannel(Channel channel) {
-            encryption.accept(channel);
+            if (isEncrypted) {
+              channel.pipeline().addLast(requireNonNull(tls).handler(channel, true, address));
+            }
             channel.pipeline().addLast(handlers);
           }
         };

@@ -31,7 +31,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -91,7 +90,7 @@ final class Tls implements AutoCloseable {
   private final ThreadPoolExecutor threads;
 
   /** Null unless connections without TLS are allowed. */
-  private final @Nullable PlainConnections plain;
+  final @Nullable PlainConnections plain;
 
   /** The open connections whose TLS handshake is complete. */
   private final Map<Channel, SSLEngine> connections = new ConcurrentHashMap<>();
@@ -267,36 +266,7 @@ final class Tls implements AutoCloseable {
     channel.pipeline().addLast(plain == null ? server.get() : plain.detector(server));
   }
 
-  /**
-   * Finds out how to connect to an address.
-   *
-   * @param tls null without TLS
-   * @param connect receives the step that prepares the new channel. Thread: the loop.
-   */
-  static void prepare(
-      @Nullable Tls tls,
-      TcpTransport transport,
-      InetSocketAddress peer,
-      Consumer<Consumer<Channel>> connect) {
-    Consumer<Channel> unencrypted = channel -> {};
-    if (tls == null) {
-      connect.accept(unencrypted);
-      return;
-    }
-    Consumer<Channel> encrypted =
-        channel -> channel.pipeline().addLast(tls.handler(channel, true, peer));
-    if (tls.plain == null) {
-      connect.accept(encrypted);
-    } else {
-      PlainConnections.probe(
-          transport,
-          peer,
-          encrypted,
-          lacksTls -> connect.accept(lacksTls ? unencrypted : encrypted));
-    }
-  }
-
-  private SslHandler handler(Channel channel, boolean isClient, InetSocketAddress peer) {
+  SslHandler handler(Channel channel, boolean isClient, InetSocketAddress peer) {
     SslHandler handler = new SslHandler(engines.engine(isClient, peer), threads);
     handler
         .handshakeFuture()
