@@ -98,7 +98,7 @@ final class ClientRoutes implements ClientTransport {
     private final Address address;
     private final Listener listener;
 
-    /** The line for requests: {@link #direct} or {@link #relayed}; null until one has opened. */
+    /** The line for requests: that of {@link #direct}, or {@link #relayed}; null at first. */
     private @Nullable Line used;
 
     private @Nullable DirectLine direct;
@@ -177,14 +177,14 @@ final class ClientRoutes implements ClientTransport {
     private void redial() {
       isRedialDue = false;
       if (dialled != null && dialled.isOpen()) {
-        dialled.close("it has not named the running nodes");
+        dialled.socket.close("it has not named the running nodes");
       }
       if (isClosed() || !wantsBetterLine()) {
         pauseNanos = MIN_PAUSE_NANOS;
         return;
       }
       if (direct != null) { // A change repeats the open requests, so the reason must still hold.
-        direct.send(List.of(DirectLine.ASK_FOR_NODES));
+        direct.socket.send(List.of(DirectLine.ASK_FOR_NODES));
       }
       if (dialled == null) {
         dialled = new Dial().line;
@@ -211,7 +211,9 @@ final class ClientRoutes implements ClientTransport {
     public void close(String reason) {
       if (routes.remove(this)) {
         listener.closed(reason);
-        for (Line line : new @Nullable Line[] {dialled, relayed, direct}) {
+        Line next = dialled == null ? null : dialled.socket;
+        Line present = direct == null ? null : direct.socket;
+        for (Line line : new @Nullable Line[] {next, relayed, present}) {
           if (line != null) {
             line.close(reason);
           }
@@ -230,11 +232,11 @@ final class ClientRoutes implements ClientTransport {
         String flaw =
             cluster.id().isEmpty() ? null : cluster.met(address, answer.getCard().getClusterId());
         if (flaw != null) {
-          line.close(flaw);
+          line.socket.close(flaw);
         } else if (direct == null) {
           use();
         } else {
-          line.send(List.of(DirectLine.ASK_FOR_NODES));
+          line.socket.send(List.of(DirectLine.ASK_FOR_NODES));
         }
       }
 
@@ -251,12 +253,12 @@ final class ClientRoutes implements ClientTransport {
         }
         dialled = null;
         direct = line;
-        used = line;
+        used = line.socket;
         isCutOff = false;
         nodes.reached(address, hello.getCard().getNode().getMember());
         listener.opened(hello);
         if (former != null) {
-          former.close("its node is cut off");
+          former.socket.close("its node is cut off");
         }
       }
 
@@ -277,7 +279,7 @@ final class ClientRoutes implements ClientTransport {
           isCutOff = isNodeCutOff;
           redialLater();
         } else if (isNodeCutOff || !isCutOff || line.node() == requireNonNull(direct).node()) {
-          line.close("it is no better than the present connection");
+          line.socket.close("it is no better than the present connection");
         } else {
           use();
         }

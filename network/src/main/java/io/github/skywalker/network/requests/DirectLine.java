@@ -19,13 +19,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: the client's loop.
  */
-final class DirectLine implements Line {
+final class DirectLine implements Listener {
   static final GroupRequest ASK_FOR_NODES =
       GroupRequest.newBuilder().setKind(GroupRequest.Kind.NODES).build();
 
   final Address address;
+
+  /** The line to the node itself. */
+  final Line socket;
+
   private final Listener listener;
-  private final Line socket;
 
   /** The relayed lines, by the ids of their nodes. */
   private final Map<Integer, RelayedLine> relayed = new LinkedHashMap<>();
@@ -36,7 +39,7 @@ final class DirectLine implements Line {
   DirectLine(ClientTransport transport, Address address, Listener listener) {
     this.address = address;
     this.listener = listener;
-    this.socket = transport.connect(address, new Events());
+    this.socket = transport.connect(address, this);
   }
 
   /** Returns the id of the node that has answered; 0 unless the connection is open. */
@@ -71,65 +74,43 @@ final class DirectLine implements Line {
   }
 
   @Override
-  public void send(List<GroupRequest> requests) {
-    socket.send(requests);
+  public void opened(Hello answer) {
+    hello = answer;
+    listener.opened(answer);
   }
 
   @Override
-  public boolean hasRoom(long maxBytes) {
-    return socket.hasRoom(maxBytes);
+  public void received(List<GroupReply> replies) {
+    for (GroupReply reply : replies) {
+      if (isSignOfLife(reply)) {
+        List.copyOf(relayed.values()).forEach(line -> line.heard(reply));
+      }
+    }
+    if (replies.stream().allMatch(reply -> reply.getRelayedFrom() == 0)) {
+      listener.received(replies);
+      return;
+    }
+    Map<Integer, List<GroupReply>> byNode = new LinkedHashMap<>();
+    for (GroupReply reply : replies) {
+      byNode.computeIfAbsent(reply.getRelayedFrom(), first -> new ArrayList<>()).add(reply);
+    }
+    byNode.forEach(this::received);
+  }
+
+  private void received(int node, List<GroupReply> replies) {
+    RelayedLine line = relayed.get(node);
+    if (line != null) {
+      line.received(replies);
+    } else if (node == 0 && hello != null) {
+      listener.received(replies);
+    }
   }
 
   @Override
-  public long progressOfFrame() {
-    return socket.progressOfFrame();
-  }
-
-  @Override
-  public void close(String reason) {
-    socket.close(reason);
-  }
-
-  private final class Events implements Listener {
-    @Override
-    public void opened(Hello answer) {
-      hello = answer;
-      listener.opened(answer);
-    }
-
-    @Override
-    public void received(List<GroupReply> replies) {
-      for (GroupReply reply : replies) {
-        if (isSignOfLife(reply)) {
-          List.copyOf(relayed.values()).forEach(line -> line.heard(reply));
-        }
-      }
-      if (replies.stream().allMatch(reply -> reply.getRelayedFrom() == 0)) {
-        listener.received(replies);
-        return;
-      }
-      Map<Integer, List<GroupReply>> byNode = new LinkedHashMap<>();
-      for (GroupReply reply : replies) {
-        byNode.computeIfAbsent(reply.getRelayedFrom(), first -> new ArrayList<>()).add(reply);
-      }
-      byNode.forEach(this::received);
-    }
-
-    private void received(int node, List<GroupReply> replies) {
-      RelayedLine line = relayed.get(node);
-      if (line != null) {
-        line.received(replies);
-      } else if (node == 0 && hello != null) {
-        listener.received(replies);
-      }
-    }
-
-    @Override
-    public void closed(String reason) {
-      hello = null;
-      listener.closed(reason);
-      List.copyOf(relayed.values()).forEach(line -> line.close(reason));
-    }
+  public void closed(String reason) {
+    hello = null;
+    listener.closed(reason);
+    List.copyOf(relayed.values()).forEach(line -> line.close(reason));
   }
 
   private final class RelayedLine implements Line {
