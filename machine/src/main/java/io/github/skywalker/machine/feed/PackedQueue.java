@@ -54,6 +54,7 @@ final class PackedQueue {
   }
 
   private final SpillStore store;
+  private final int packBytes;
   private final ArrayDeque<Pack> packs = new ArrayDeque<>(0);
   private final ArrayList<byte[]> loose = new ArrayList<>(0);
   private long looseLabel;
@@ -66,7 +67,12 @@ final class PackedQueue {
   private byte @Nullable [] loaded;
 
   PackedQueue(SpillStore store) {
+    this(store, PACK_BYTES);
+  }
+
+  PackedQueue(SpillStore store, int packBytes) {
     this.store = store;
+    this.packBytes = packBytes;
   }
 
   int size() {
@@ -89,7 +95,7 @@ final class PackedQueue {
 
   /** Takes an array without copying it. */
   void add(long label, byte[] array) {
-    if (label != looseLabel || array.length >= PACK_BYTES) {
+    if (label != looseLabel || array.length >= packBytes) {
       pack();
     }
     looseLabel = label;
@@ -97,7 +103,7 @@ final class PackedQueue {
     looseBytes += array.length;
     addedBytes += array.length;
     size++;
-    if (looseBytes() >= PACK_BYTES) {
+    if (looseBytes() >= packBytes) {
       pack();
     }
   }
@@ -210,6 +216,13 @@ final class PackedQueue {
     size--;
   }
 
+  /** Removes the arrays from an index on. */
+  void truncate(int kept) {
+    while (size > kept) {
+      removeLast();
+    }
+  }
+
   private void drop(Pack pack) {
     pack.content.release();
     loaded = null;
@@ -227,6 +240,21 @@ final class PackedQueue {
           receiver.take(label, array);
           return true;
         });
+  }
+
+  /** Frees the first pack, and passes its arrays on. Returns false if there is no pack. */
+  boolean takePack(Receiver receiver) throws IOException {
+    Pack pack = packs.peek();
+    if (pack == null) {
+      return false;
+    }
+    byte[] bytes = pack.content.read();
+    drop(packs.remove());
+    size -= pack.end - pack.first;
+    for (int i = pack.first; i < pack.end; i++) {
+      receiver.take(pack.label, pack.array(bytes, i));
+    }
+    return true;
   }
 
   /** Passes the arrays from an index on, with one pack at a time on the heap. */
@@ -252,7 +280,7 @@ final class PackedQueue {
 
   /** Returns a queue with the same arrays. Both queues must be released. */
   PackedQueue share() {
-    PackedQueue copy = new PackedQueue(store);
+    PackedQueue copy = new PackedQueue(store, packBytes);
     packs.forEach(pack -> pack.content.retain());
     copy.packs.addAll(packs);
     copy.loose.addAll(loose);

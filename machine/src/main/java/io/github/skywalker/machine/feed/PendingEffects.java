@@ -2,6 +2,8 @@ package io.github.skywalker.machine.feed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.FeedOptions;
@@ -13,6 +15,7 @@ import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.RequiredVersion;
 import io.github.skywalker.storage.disk.SpillStore;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -29,6 +32,9 @@ final class PendingEffects implements Effects {
   /** The commands to all targets are packed when their loose ones use this much memory. */
   private static final int LOOSE_BYTES = 2 << 20;
 
+  /** Most values have fewer events than this, which then do not pass through the store. */
+  private static final int EVENT_PACK_BYTES = 256 << 10;
+
   /** The messages to one target. */
   private record Outbox(String target, PackedQueue commands) {}
 
@@ -36,7 +42,13 @@ final class PendingEffects implements Effects {
   private record Message(int index, Outbox outbox, int length, int requiredVersion) {}
 
   private final SentTable sent;
-  private final PendingEvents events;
+  
+  /**
+   * Each event is the length of its key, the key and the value. The restore of a key has the
+   * complement of that length, and no value. They may wait on the disk. Rule Q12.
+   */
+  private final PackedQueue events;
+
   private final ArrayList<Message> messages = new ArrayList<>(0);
   private final Map<String, Outbox> outboxes = new TreeMap<>();
 
@@ -56,7 +68,7 @@ final class PendingEffects implements Effects {
 
   PendingEffects(SentTable sent, SpillStore results) {
     this.sent = sent;
-    this.events = new PendingEvents(results);
+    this.events = new PackedQueue(results, EVENT_PACK_BYTES);
   }
 
   void begin(FullTargets marked) {
@@ -87,13 +99,14 @@ final class PendingEffects implements Effects {
               + bytes
               + ". Emit several smaller ones");
     }
-    events.add(key, value);
+    ByteBuffer event = ByteBuffer.allocate(Integer.BYTES + (int) bytes);
+    events.add(0, event.putInt(key.length).put(key).put(value).array());
   }
 
   @Override
   public void announceRestore(byte[] key) {
     requireExecution();
-    events.add(key, null);
+    events.add(0, ByteBuffer.allocate(Integer.BYTES + key.length).putInt(~key.length).put(key).array());
   }
 
   @Override
@@ -207,7 +220,17 @@ final class PendingEffects implements Effects {
       outbox.commands.requireKept();
     }
     if (hasEvents()) {
-      events.passTo((key, value) -> log.append(instance, millis, key, value, options), log);
+      PackedQueue.Receiver append = (_, event) -> {
+        int length = ByteBuffer.wrap(event).getInt();
+        int end = Integer.BYTES + (length < 0 ? ~length : length);
+        ByteString all = UnsafeByteOperations.unsafeWrap(event);
+        ByteString value = length < 0 ? null : all.substring(end);
+        log.append(instance, millis, all.substring(Integer.BYTES, end), value, options);
+      };
+      while (events.takePack(append)) {
+        log.write(); // So only one pack is in memory at a time.
+      }
+      events.forEach(append);
     }
     Map<String, List<RequiredVersion>> required = requiredVersions();
     for (Outbox outbox : outboxes.values()) {
@@ -249,7 +272,8 @@ final class PendingEffects implements Effects {
 
   void clear() {
     executing = null;
-    events.clear();
+    events.truncate(0);
+    events.settle();
     forwards.clear();
     clearMessages();
   }
