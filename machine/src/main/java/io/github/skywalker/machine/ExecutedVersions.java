@@ -110,14 +110,7 @@ final class ExecutedVersions {
     for (StateMachine machine : called.all()) {
       int id = machine.machineId();
       if (before.get(id) != versions.get(id) && !called.areStopped()) {
-        called.calls().begin(id);
-        try {
-          machine.onGroupVersion(versions.get(id));
-        } catch (Throwable fault) {
-          throw called.calls().failure(id, instance, fault);
-        } finally {
-          called.calls().end();
-        }
+        called.calls().call(id, instance, () -> machine.onGroupVersion(versions.get(id)));
       }
     }
   }

@@ -25,6 +25,10 @@ public final class MachineCalls {
     @Nullable Object hold(int position, @Nullable Object output);
   }
 
+  interface Call {
+    void run() throws Exception;
+  }
+
   /** The method of a machine that gets the commands. */
   private enum Method {
     EXECUTE,
@@ -184,9 +188,16 @@ public final class MachineCalls {
     return outputs;
   }
 
-  MachineFailedException failure(int machine, long instance, Throwable thrown) {
-    calledMachine = machine;
-    return new MachineFailedException(describe(instance, thrown), 0, 0);
+  /** Makes a call of a machine that executes no command. */
+  void call(int machine, long instance, Call call) throws MachineFailedException {
+    begin(machine);
+    try {
+      call.run();
+    } catch (Throwable fault) {
+      throw new MachineFailedException(describe(instance, fault), 0, 0);
+    } finally {
+      end();
+    }
   }
 
   private MachineFailure describe(long instance, Throwable thrown) {

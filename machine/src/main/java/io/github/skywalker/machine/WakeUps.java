@@ -54,8 +54,7 @@ final class WakeUps {
       if (machines.areStopped() || machines.hasExecuted(id, instance) || !machines.isUsed(id)) {
         continue;
       }
-      calls.begin(id);
-      try {
+      calls.call(id, instance, () -> {
         Optional<Instant> due = machine.wakeUpTime();
         if (due.isPresent() && !due.get().isAfter(now)) {
           while (LogFormat.call(
@@ -65,11 +64,7 @@ final class WakeUps {
           }
           woken.add(machine);
         }
-      } catch (Throwable fault) {
-        throw calls.failure(id, instance, fault);
-      } finally {
-        calls.end();
-      }
+      });
     }
     return Collections.unmodifiableList(woken);
   }
@@ -77,15 +72,8 @@ final class WakeUps {
   /** Tells the machines that {@link #begin} has returned that the value is executed. */
   void end(long instance, List<StateMachine> woken) throws ExecutionFailedException {
     for (int i = 0; i < woken.size(); i++) {
-      int id = woken.get(i).machineId();
-      calls.begin(id);
-      try {
-        woken.get(i).afterWakeUp(instance);
-      } catch (Throwable fault) {
-        throw calls.failure(id, instance, fault);
-      } finally {
-        calls.end();
-      }
+      StateMachine machine = woken.get(i);
+      calls.call(machine.machineId(), instance, () -> machine.afterWakeUp(instance));
     }
   }
 
@@ -95,25 +83,17 @@ final class WakeUps {
       wakeUpAt = timed.isEmpty() ? Long.MAX_VALUE : 0; // At once, so that the group gets a time.
       return;
     }
-    long first = Long.MAX_VALUE;
+    wakeUpAt = Long.MAX_VALUE;
     for (int i = 0; i < timed.size(); i++) {
       StateMachine machine = timed.get(i);
-      if (!machines.isUsed(machine.machineId())) {
-        continue;
-      }
-      calls.begin(machine.machineId());
-      try {
-        Optional<Instant> wanted = machine.wakeUpTime();
-        if (wanted.isPresent()) {
-          first = Math.min(first, millisUpTo(wanted.get()));
-        }
-      } catch (Throwable fault) {
-        throw calls.failure(machine.machineId(), instance, fault);
-      } finally {
-        calls.end();
+      if (machines.isUsed(machine.machineId())) {
+        calls.call(machine.machineId(), instance, () -> ask(machine));
       }
     }
-    wakeUpAt = first;
+  }
+
+  private void ask(StateMachine machine) {
+    wakeUpAt = Math.min(wakeUpAt, machine.wakeUpTime().map(WakeUps::millisUpTo).orElse(wakeUpAt));
   }
 
   /** Converts a time to milliseconds since 1970, rounded up. */
