@@ -8,8 +8,10 @@ import io.github.skywalker.util.Checksum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,14 +37,14 @@ record CheckpointCopy(CheckpointManifest manifest, Map<String, byte[]> files) {
   static @Nullable CheckpointCopy read(
       Disk disk, Path directory, int group, long instance, byte[] state, DeclaredFiles declared)
       throws IOException {
-    Reader reader = new Reader(disk, directory, declared, MAX_BYTES - state.length);
-    if (!reader.readDirectory("")) {
+    Map<String, byte[]> written = readFiles(disk, directory, declared, MAX_BYTES - state.length);
+    if (written == null) {
       return null;
     }
     CheckpointManifest manifest;
     try {
       List<Item> items = new ArrayList<>();
-      reader.files.forEach(
+      written.forEach(
           (name, bytes) -> items.add(new Item(name, bytes.length, Checksum.of(bytes))));
       manifest = new CheckpointManifest(group, instance, state, items);
     } catch (IllegalArgumentException invalid) {
@@ -50,53 +52,40 @@ record CheckpointCopy(CheckpointManifest manifest, Map<String, byte[]> files) {
     }
     Map<String, byte[]> files = new LinkedHashMap<>();
     files.put(GroupCheckpoints.MANIFEST, manifest.encode());
-    files.putAll(reader.files);
+    files.putAll(written);
     return new CheckpointCopy(manifest, files);
   }
 
-  private static final class Reader {
-    private final Disk disk;
-    private final Path root;
-    private final DeclaredFiles declared;
-    private final Map<String, byte[]> files = new LinkedHashMap<>();
-    private long leftBytes;
-
-    Reader(Disk disk, Path root, DeclaredFiles declared, long maxBytes) {
-      this.disk = disk;
-      this.root = root;
-      this.declared = declared;
-      this.leftBytes = maxBytes;
-    }
-
-    boolean readDirectory(String prefix) throws IOException {
-      for (String each : disk.list(root.resolve(prefix))) {
-        String name = prefix + each;
-        leftBytes -= name.length();
-        boolean isRead =
-            switch (disk.kind(root.resolve(name))) {
-              case DIRECTORY -> leftBytes >= 0 && readDirectory(name + "/");
-              case FILE -> !declared.isImmutable(name) && readFile(name);
-              default -> false;
-            };
-        if (!isRead) {
-          return false;
-        }
+  /** Returns the files by their names, in the order of a manifest; null as for {@link #read}. */
+  private static @Nullable Map<String, byte[]> readFiles(
+      Disk disk, Path directory, DeclaredFiles declared, long maxBytes) throws IOException {
+    Map<String, byte[]> files = new LinkedHashMap<>();
+    Deque<String> names = new ArrayDeque<>(disk.list(directory));
+    long leftBytes = maxBytes;
+    while (leftBytes >= 0 && !names.isEmpty()) {
+      String name = names.remove();
+      Path path = directory.resolve(name);
+      Disk.Kind kind = disk.kind(path);
+      leftBytes -= name.length();
+      if (kind == Disk.Kind.DIRECTORY) {
+        disk.list(path).reversed().forEach(each -> names.addFirst(name + "/" + each));
+        continue;
+      } else if (kind != Disk.Kind.FILE || declared.isImmutable(name)) {
+        return null;
       }
-      return leftBytes >= 0;
-    }
-
-    private boolean readFile(String name) throws IOException {
-      try (Disk.DiskFile file = disk.open(root.resolve(name))) {
+      try (Disk.DiskFile file = disk.open(path)) {
         long size = file.size();
         leftBytes -= size;
         if (leftBytes < 0) {
-          return false;
+          return null;
         }
-        byte[] bytes = new byte[(int) size];
-        files.put(name, bytes);
-        return file.read(ByteBuffer.wrap(bytes), 0) == size;
+        files.put(name, new byte[(int) size]);
+        if (file.read(ByteBuffer.wrap(files.get(name)), 0) != size) {
+          return null;
+        }
       }
     }
+    return leftBytes >= 0 ? files : null;
   }
 
   /** Returns the length of the manifest, and the content of all files. */
