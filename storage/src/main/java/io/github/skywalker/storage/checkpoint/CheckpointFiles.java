@@ -60,6 +60,21 @@ final class CheckpointFiles {
     disk.syncDirectory(directory);
   }
 
+  /** Syncs a directory with all its content, without reading a file. */
+  static void syncTree(Disk disk, Path path) throws IOException {
+    Disk.Kind kind = disk.kind(path);
+    if (kind == Disk.Kind.DIRECTORY) {
+      for (String name : disk.list(path)) {
+        syncTree(disk, path.resolve(name));
+      }
+      disk.syncDirectory(path);
+    } else if (kind == Disk.Kind.FILE) {
+      try (Disk.DiskFile file = disk.open(path)) {
+        file.force();
+      }
+    }
+  }
+
   /** Computes the size and the checksum of a file. */
   static Item describe(Disk disk, Path path, String name, boolean sync) throws IOException {
     return describe(disk, path, name, sync, bytes -> {});

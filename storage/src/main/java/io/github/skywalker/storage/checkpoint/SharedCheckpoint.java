@@ -7,10 +7,7 @@ import io.github.skywalker.util.Checksum;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 
 /**
  * Makes a checkpoint of one group from that of another group of the node. It links the files and
@@ -34,7 +31,6 @@ public record SharedCheckpoint(GroupCheckpoints source, CheckpointManifest manif
     Path directory = target.begin(instance, List.of());
     try {
       List<Item> files = new ArrayList<>();
-      Map<String, Item> byName = new HashMap<>();
       for (Item file : manifest.files()) {
         Path name = directory.resolve(file.name());
         disk.createDirectories(DurableFiles.parent(name));
@@ -45,19 +41,9 @@ public record SharedCheckpoint(GroupCheckpoints source, CheckpointManifest manif
           source.copy(manifest.instance(), file, disk, name);
         }
         files.add(isFeed ? new Item(file.name(), feed.length, Checksum.of(feed)) : file);
-        byName.put(file.name(), files.getLast());
       }
       // The files of a small checkpoint are durable only in a copy.
-      var _ =
-          CheckpointFiles.sync(
-              disk,
-              directory,
-              (path, name) -> {
-                try (Disk.DiskFile file = disk.open(path)) {
-                  file.force();
-                }
-                return Objects.requireNonNull(byName.get(name));
-              });
+      CheckpointFiles.syncTree(disk, directory);
       CheckpointManifest own = new CheckpointManifest(target.group(), instance, state, files);
       DurableFiles.write(disk, directory.resolve(GroupCheckpoints.MANIFEST), own.encode());
       target.seal(directory, own, target.mutableBytes(directory, own), same -> false);

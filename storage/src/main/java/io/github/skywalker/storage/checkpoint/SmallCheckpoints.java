@@ -102,22 +102,9 @@ public record SmallCheckpoints(GroupCheckpoints checkpoints, CheckpointCopies co
   /** Syncs the files of all checkpoints, because their copies are lost. */
   void syncAll() throws IOException {
     for (long instance : checkpoints.instances()) {
-      syncTree(checkpoints.directoryOf(instance));
+      CheckpointFiles.syncTree(disk, checkpoints.directoryOf(instance));
     }
     checkpoints.syncPath();
   }
 
-  private void syncTree(Path path) throws IOException {
-    Disk.Kind kind = disk.kind(path);
-    if (kind == Disk.Kind.DIRECTORY) {
-      for (String name : disk.list(path)) {
-        syncTree(path.resolve(name));
-      }
-      disk.syncDirectory(path);
-    } else if (kind == Disk.Kind.FILE) {
-      try (Disk.DiskFile file = disk.open(path)) {
-        file.force();
-      }
-    }
-  }
 }
