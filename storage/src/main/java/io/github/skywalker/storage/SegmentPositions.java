@@ -63,16 +63,17 @@ final class SegmentPositions {
       return;
     }
     try {
-      int[] checksums = entryChecksums(segment, positions);
+      int[] checksums = new int[positions.length];
+      List<SegmentIndex.Entry> entries = new ArrayList<>();
+      for (int i = 0; i < positions.length; i++) {
+        byte[] entry = encode(segment, segment.groups()[i], positions[i]);
+        checksums[i] = ByteBuffer.wrap(entry).getInt(entry.length - Integer.BYTES);
+        if (positions[i].count() > 0) {
+          entries.add(new SegmentIndex.Entry(segment.groups()[i], entry));
+        }
+      }
       byte[] summary = summary(segment, checksums);
       if (!Arrays.equals(summary, index.summary(segment.base))) {
-        List<SegmentIndex.Entry> entries = new ArrayList<>();
-        for (int i = 0; i < positions.length; i++) {
-          if (positions[i].count() > 0) {
-            int group = segment.groups()[i];
-            entries.add(new SegmentIndex.Entry(group, encode(segment, group, positions[i])));
-          }
-        }
         index.put(segment.base, entries, summary);
       }
       segment.entryChecksums = checksums;
@@ -204,15 +205,6 @@ final class SegmentPositions {
     int end = entry.position();
     entry.putInt(entryCrc(segment, group, entry.array(), end));
     return Arrays.copyOf(entry.array(), entry.position());
-  }
-
-  private int[] entryChecksums(Segment segment, PositionList[] positions) {
-    int[] checksums = new int[positions.length];
-    for (int i = 0; i < positions.length; i++) {
-      byte[] entry = encode(segment, segment.groups()[i], positions[i]);
-      checksums[i] = ByteBuffer.wrap(entry).getInt(entry.length - Integer.BYTES);
-    }
-    return checksums;
   }
 
   private int entryCrc(Segment segment, int group, byte[] entry, int end) {
