@@ -36,7 +36,7 @@ public record LinkedFiles(
     Map<String, Disk.Stamp> stamps = new HashMap<>();
     boolean haveChecksums = false;
     for (int machine : machines) {
-      for (String name : WrittenFiles.names(disk, checkpoint, machine)) {
+      for (String name : WrittenFiles.names(checkpoints, checkpoint, machine)) {
         Path file = checkpoint.resolve(name);
         Disk.Stamp stamp = disk.hasOtherNames(file) ? disk.stamp(file) : null;
         if (stamp != null) {

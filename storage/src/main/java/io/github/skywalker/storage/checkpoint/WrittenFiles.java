@@ -8,27 +8,31 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The files that one machine has written for a new checkpoint, to notice a later change. */
-public record WrittenFiles(
-    Disk disk, Path checkpoint, int machine, DeclaredFiles declared, List<Item> items) {
+public record WrittenFiles(GroupCheckpoints checkpoints, Path checkpoint, int machine, DeclaredFiles declared, List<Item> items) {
 
   /** Reads the files of a machine. Of an immutable file, it reads only the size. */
   public static WrittenFiles of(
       GroupCheckpoints checkpoints, Path checkpoint, int machine, DeclaredFiles declared)
       throws IOException {
     Disk disk = checkpoints.disk;
-    return new WrittenFiles(
-        disk, checkpoint, machine, declared, read(disk, checkpoint, machine, declared));
+    List<Item> found = new ArrayList<>();
+    for (String name : names(checkpoints, checkpoint, machine)) {
+      if (declared.isImmutable(name)) {
+        try (Disk.DiskFile file = disk.open(checkpoint.resolve(name))) {
+          found.add(new Item(name, file.size(), 0));
+        }
+      } else {
+        found.add(CheckpointFiles.describe(disk, checkpoint.resolve(name), name, false));
+      }
+    }
+    return new WrittenFiles(checkpoints, checkpoint, machine, declared, found);
   }
 
   /** Returns the names of the regular files of a machine, as a manifest has them. */
   public static List<String> names(GroupCheckpoints checkpoints, Path checkpoint, int machine)
       throws IOException {
-    return names(checkpoints.disk, checkpoint, machine);
-  }
-
-  static List<String> names(Disk disk, Path checkpoint, int machine) throws IOException {
     List<String> names = new ArrayList<>();
-    addNames(disk, checkpoint, GroupCheckpoints.machinePrefix(machine), names);
+    addNames(checkpoints.disk, checkpoint, GroupCheckpoints.machinePrefix(machine), names);
     return names;
   }
 
@@ -46,27 +50,12 @@ public record WrittenFiles(
     }
   }
 
-  private static List<Item> read(Disk disk, Path checkpoint, int machine, DeclaredFiles declared)
-      throws IOException {
-    List<Item> found = new ArrayList<>();
-    for (String name : names(disk, checkpoint, machine)) {
-      if (declared.isImmutable(name)) {
-        try (Disk.DiskFile file = disk.open(checkpoint.resolve(name))) {
-          found.add(new Item(name, file.size(), 0));
-        }
-      } else {
-        found.add(CheckpointFiles.describe(disk, checkpoint.resolve(name), name, false));
-      }
-    }
-    return found;
-  }
-
   public Path directory() {
     return GroupCheckpoints.machineDirectory(checkpoint, machine);
   }
 
   /** Reads the files again, and returns whether they are the same. */
   public boolean isUnchanged() throws IOException {
-    return items.equals(read(disk, checkpoint, machine, declared));
+    return items.equals(of(checkpoints, checkpoint, machine, declared).items);
   }
 }
