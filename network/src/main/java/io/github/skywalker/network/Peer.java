@@ -5,6 +5,9 @@ import io.github.skywalker.network.Network.AddressSource;
 import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.network.Network.Receiver;
 import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,8 +28,7 @@ final class Peer {
   private final Link prompt;
   private final Link bulk;
   private final Outage outage = new Outage();
-  private @Nullable IncomingConnection promptIn;
-  private @Nullable IncomingConnection bulkIn;
+  private final Map<Lane, IncomingConnection> incoming = new EnumMap<>(Lane.class);
   private int boot;
   private volatile boolean connected;
 
@@ -90,7 +92,7 @@ final class Peer {
    * this one is running, so it is probably reachable.
    */
   boolean isDialledOften() {
-    return addresses.isNeeded() || promptIn != null;
+    return addresses.isNeeded() || incoming.containsKey(Lane.PROMPT);
   }
 
   private void retryNow() {
@@ -113,27 +115,21 @@ final class Peer {
     noteBoot(connection.boot());
     addresses.advertise(connection.member());
     closeIncoming(older -> older.lane() == connection.lane());
-    if (connection.lane() == Lane.BULK) {
-      bulkIn = connection;
-    } else {
-      promptIn = connection;
-    }
+    incoming.put(connection.lane(), connection);
     update();
     retryNow();
   }
 
   void remove(IncomingConnection connection) {
-    if (connection == bulkIn) {
-      bulkIn = null;
-    } else if (connection == promptIn) {
-      promptIn = null;
+    if (incoming.remove(connection.lane(), connection) && connection.lane() == Lane.PROMPT) {
       update();
     }
   }
 
   /** See {@link Network#inflow}. */
   long inflow() {
-    return promptIn == null ? 0 : promptIn.receivedBytes();
+    IncomingConnection connection = incoming.get(Lane.PROMPT);
+    return connection == null ? 0 : connection.receivedBytes();
   }
 
   void closeIncoming() {
@@ -141,8 +137,8 @@ final class Peer {
   }
 
   private void closeIncoming(Predicate<IncomingConnection> which) {
-    for (IncomingConnection connection : new IncomingConnection[] {promptIn, bulkIn}) {
-      if (connection != null && which.test(connection)) {
+    for (IncomingConnection connection : List.copyOf(incoming.values())) {
+      if (which.test(connection)) {
         remove(connection);
         connection.close();
       }
@@ -222,7 +218,7 @@ final class Peer {
 
   private void update() {
     Identity other = prompt.other();
-    boolean both = other != null && promptIn != null;
+    boolean both = other != null && incoming.containsKey(Lane.PROMPT);
     if (both == connected) {
       return;
     }
