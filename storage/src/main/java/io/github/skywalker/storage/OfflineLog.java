@@ -2,7 +2,6 @@ package io.github.skywalker.storage;
 
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
-import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.IdHash;
 import io.github.skywalker.storage.disk.OpenFiles;
 import io.github.skywalker.storage.disk.ReadOnlyDisk;
@@ -72,9 +71,8 @@ public final class OfflineLog implements Closeable {
   }
 
   private NodeMeta readMeta() throws IOException {
-    Path file = directory.resolve(NodeDirectory.META);
-    byte[] bytes = DurableFiles.read(disk, file);
-    if (bytes == null) {
+    NodeMeta stored = NodeDirectory.stored(disk, directory);
+    if (stored == null) {
       throw new DamagedException(
           directory
               + " holds no "
@@ -83,7 +81,7 @@ public final class OfflineLog implements Closeable {
               + " the file, or replace the node by a new one with a new id and an empty data"
               + " directory.");
     }
-    return NodeMeta.decode(bytes, file);
+    return stored;
   }
 
   public Path directory() {
