@@ -54,17 +54,20 @@ final class WakeUps {
       if (machines.areStopped() || machines.hasExecuted(id, instance) || !machines.isUsed(id)) {
         continue;
       }
-      calls.call(id, instance, () -> {
-        Optional<Instant> due = machine.wakeUpTime();
-        if (due.isPresent() && !due.get().isAfter(now)) {
-          while (LogFormat.call(
-                  format, () -> machine.wakeUpStep(now, machines.feed().effectsOf(id), format))
-              && !machines.areStopped()) {
-            calls.begin(id); // Many steps are no call that hangs.
-          }
-          woken.add(machine);
-        }
-      });
+      calls.call(
+          id,
+          instance,
+          () -> {
+            Optional<Instant> due = machine.wakeUpTime();
+            if (due.isPresent() && !due.get().isAfter(now)) {
+              while (LogFormat.call(
+                      format, () -> machine.wakeUpStep(now, machines.feed().effectsOf(id), format))
+                  && !machines.areStopped()) {
+                calls.begin(id); // Many steps are no call that hangs.
+              }
+              woken.add(machine);
+            }
+          });
     }
     return Collections.unmodifiableList(woken);
   }

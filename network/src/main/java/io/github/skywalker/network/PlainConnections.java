@@ -54,10 +54,7 @@ final class PlainConnections {
    * Tries a TLS handshake on a connection of its own. A node without TLS closes that connection
    * without an answer. After any other failure, the caller uses TLS, and so reports that failure.
    */
-  static void probe(
-      TcpTransport transport,
-      InetSocketAddress peer,
-      Consumer<Boolean> lacksTls) {
+  static void probe(TcpTransport transport, InetSocketAddress peer, Consumer<Boolean> lacksTls) {
     Probe probe = new Probe();
     ChannelFuture connected = transport.open(peer, true, probe);
     connected.addListener(done -> {

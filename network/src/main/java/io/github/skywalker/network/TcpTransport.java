@@ -114,7 +114,8 @@ final class TcpTransport {
       ChannelHandler handler,
       BooleanSupplier isWanted,
       Consumer<String> failed) {
-    BiConsumer<InetSocketAddress, Boolean> open = (address, isEncrypted) -> {
+    BiConsumer<InetSocketAddress, Boolean> open =
+        (address, isEncrypted) -> {
           if (isWanted.getAsBoolean()) {
             ChannelFuture opened =
                 open(address, isEncrypted, new FrameDecoder(maxFrameBytes), handler);
@@ -129,9 +130,9 @@ final class TcpTransport {
           } else if (address.isUnresolved()) {
             failed.accept("the host name cannot be resolved");
           } else if (tls == null || tls.plain == null) {
-        open.accept(address, tls != null);
-      } else {
-        PlainConnections.probe(this, address, lacksTls -> open.accept(address, !lacksTls));
+            open.accept(address, tls != null);
+          } else {
+            PlainConnections.probe(this, address, lacksTls -> open.accept(address, !lacksTls));
           }
         };
     resolver.resolve(to.host(), to.port(), turn, loop, resolved);
@@ -143,8 +144,7 @@ final class TcpTransport {
   }
 
   /** Begins to connect a channel with these handlers, behind the one for its encryption. */
-  ChannelFuture open(
-      InetSocketAddress address, boolean isEncrypted, ChannelHandler... handlers) {
+  ChannelFuture open(InetSocketAddress address, boolean isEncrypted, ChannelHandler... handlers) {
     ChannelHandler pipeline =
         new ChannelInitializer<Channel>() {
           @Override

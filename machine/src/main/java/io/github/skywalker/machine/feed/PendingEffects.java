@@ -42,7 +42,7 @@ final class PendingEffects implements Effects {
   private record Message(int index, Outbox outbox, int length, int requiredVersion) {}
 
   private final SentTable sent;
-  
+
   /**
    * Each event is the length of its key, the key and the value. The restore of a key has the
    * complement of that length, and no value. They may wait on the disk. Rule Q12.
@@ -106,7 +106,8 @@ final class PendingEffects implements Effects {
   @Override
   public void announceRestore(byte[] key) {
     requireExecution();
-    events.add(0, ByteBuffer.allocate(Integer.BYTES + key.length).putInt(~key.length).put(key).array());
+    events.add(
+        0, ByteBuffer.allocate(Integer.BYTES + key.length).putInt(~key.length).put(key).array());
   }
 
   @Override
@@ -220,13 +221,14 @@ final class PendingEffects implements Effects {
       outbox.commands.requireKept();
     }
     if (hasEvents()) {
-      PackedQueue.Receiver append = (_, event) -> {
-        int length = ByteBuffer.wrap(event).getInt();
-        int end = Integer.BYTES + (length < 0 ? ~length : length);
-        ByteString all = UnsafeByteOperations.unsafeWrap(event);
-        ByteString value = length < 0 ? null : all.substring(end);
-        log.append(instance, millis, all.substring(Integer.BYTES, end), value, options);
-      };
+      PackedQueue.Receiver append =
+          (_, event) -> {
+            int length = ByteBuffer.wrap(event).getInt();
+            int end = Integer.BYTES + (length < 0 ? ~length : length);
+            ByteString all = UnsafeByteOperations.unsafeWrap(event);
+            ByteString value = length < 0 ? null : all.substring(end);
+            log.append(instance, millis, all.substring(Integer.BYTES, end), value, options);
+          };
       while (events.takePack(append)) {
         log.write(); // So only one pack is in memory at a time.
       }

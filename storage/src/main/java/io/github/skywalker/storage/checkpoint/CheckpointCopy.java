@@ -44,8 +44,7 @@ record CheckpointCopy(CheckpointManifest manifest, Map<String, byte[]> files) {
     CheckpointManifest manifest;
     try {
       List<Item> items = new ArrayList<>();
-      written.forEach(
-          (name, bytes) -> items.add(new Item(name, bytes.length, Checksum.of(bytes))));
+      written.forEach((name, bytes) -> items.add(new Item(name, bytes.length, Checksum.of(bytes))));
       manifest = new CheckpointManifest(group, instance, state, items);
     } catch (IllegalArgumentException invalid) {
       return null; // GroupCheckpoints.seal reports the name.

@@ -106,5 +106,4 @@ public record SmallCheckpoints(GroupCheckpoints checkpoints, CheckpointCopies co
     }
     checkpoints.syncPath();
   }
-
 }

@@ -8,7 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The files that one machine has written for a new checkpoint, to notice a later change. */
-public record WrittenFiles(GroupCheckpoints checkpoints, Path checkpoint, int machine, DeclaredFiles declared, List<Item> items) {
+public record WrittenFiles(
+    GroupCheckpoints checkpoints,
+    Path checkpoint,
+    int machine,
+    DeclaredFiles declared,
+    List<Item> items) {
 
   /** Reads the files of a machine. Of an immutable file, it reads only the size. */
   public static WrittenFiles of(
