@@ -32,7 +32,7 @@ final class PendingEffects implements Effects {
   /** The commands to all targets are packed when their loose ones use this much memory. */
   private static final int LOOSE_BYTES = 2 << 20;
 
-  /** Most values have fewer events than this, which then do not pass through the store. */
+  /** The events of most values are smaller than this, and so never enter the store. */
   private static final int EVENT_PACK_BYTES = 256 << 10;
 
   /** The messages to one target. */
