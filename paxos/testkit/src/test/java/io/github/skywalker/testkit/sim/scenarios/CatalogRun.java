@@ -197,7 +197,9 @@ final class CatalogRun {
 
     sick.block("callbacks|apply-\\d+|checkpoints|digests|group-types");
     cluster.call("the drain", () -> ManagedScript.catalog(caller).drain(sick.nodeId()));
+    // The digests hang too, so a move first waits a minute for the comparison. Rule I10.
     cluster.await(
+        40 + (int) (Duration.ofMinutes(1).toNanos() / script.swarm.leaseNanos),
         "the end of the drain",
         () ->
             ManagedHosts.layout(caller).groups().stream()
