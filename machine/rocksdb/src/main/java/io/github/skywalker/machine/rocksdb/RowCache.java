@@ -65,7 +65,9 @@ final class RowCache {
   final class Owner {
     private static final int MAX_SHORT_KEY_BYTES = 2;
     private static final int MAX_SHORT_VALUE_BYTES = 256;
-    private static final int SHORT_PLACES = 16;
+
+    /** Each letter has its own place, because tables use single letters as keys. */
+    private static final int SHORT_PLACES = 32;
 
     private record ShortRow(byte[] key, byte @Nullable [] value) {}
 

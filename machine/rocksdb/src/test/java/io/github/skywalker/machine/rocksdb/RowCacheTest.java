@@ -59,6 +59,17 @@ final class RowCacheTest {
   }
 
   @Test
+  void theKeysOfSingleLettersDoNotDisplaceEachOther() {
+    RowCache.Owner owner = cache.newOwner();
+    for (byte letter = 'a'; letter <= 'z'; letter++) {
+      owner.put(Transaction.stored(new byte[] {letter}), null);
+    }
+    for (byte letter = 'a'; letter <= 'z'; letter++) {
+      assertNull(owner.get(Transaction.stored(new byte[] {letter})));
+    }
+  }
+
+  @Test
   void aClosedCacheStaysEmpty() {
     RowCache.Owner owner = cache.newOwner();
     owner.put(new byte[3], null);
