@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description =
         "Times each feature through each interface, on three processes. Prints each rate beside"
-            + " that of its floor, with the worst ratio first. All rows take about ten minutes.")
+            + " that of its floor, with the worst ratio first. All rows take 10 to 15 minutes.")
 final class FeaturesCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
