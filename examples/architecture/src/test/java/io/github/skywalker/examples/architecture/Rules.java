@@ -84,7 +84,7 @@ final class Rules {
           entry("coordination", "api"),
           entry("client", "api util proto network"),
           entry("machine", "api util proto storage storage.disk" + PROTOBUF),
-          entry("machine.rocksdb", "api api.typed org.rocksdb" + GUAVA),
+          entry("machine.rocksdb", "api api.typed util org.rocksdb" + GUAVA),
           entry("machine.tables", "api api.records api.typed util machine.rocksdb" + GUAVA),
           entry(
               "paxos",
