@@ -195,7 +195,12 @@ public final class PeerGroups {
     for (Heartbeats.Advance advance : heartbeat.advances()) {
       HostedReplica hosted = peer.groups.get(advance.group());
       if (hosted != null) {
-        advance(peer, hosted, advance.chosenUpTo(), advance.storedUpTo(), now);
+        long stored = advance.storedUpTo();
+        if (stored == Heartbeats.Advance.NO_HINT) {
+          // Without a number, the log of a full member would not shrink during an upgrade.
+          stored = isWitness ? hosted.storedUpTo() : advance.chosenUpTo();
+        }
+        advance(peer, hosted, advance.chosenUpTo(), stored, now);
         named.add(hosted);
       }
     }

@@ -279,7 +279,8 @@ final class Learner {
     if (state.isFoundingUnknown()) {
       return; // Values can be executed only when the founding membership is known.
     }
-    if (disagreement.isOutvoted(from) && !disagreement.isOpen()) {
+    if ((disagreement.isOutvoted(from) && !disagreement.isOpen())
+        || comparison.holdsBack(from, answer.first())) {
       return;
     }
     long instance = answer.first();

@@ -159,6 +159,15 @@ final class LogComparison {
   }
 
   /**
+   * Returns whether values of a peer must wait, because their predecessor is being compared with
+   * that peer. They answer an earlier request: a heartbeat can arrive before the connection is
+   * complete.
+   */
+  boolean holdsBack(int peer, long first) {
+    return peer == asked && first > instance && instance == instances.chosenUpTo();
+  }
+
+  /**
    * A peer has sent the values of the instances from {@code first} to {@code last}.
    *
    * @return whether this ends the open comparison

@@ -88,7 +88,10 @@ public final class Heartbeats {
   }
 
   /** The numbers of a group whose {@link GroupProgress} the peer has got before. */
-  public record Advance(int group, long chosenUpTo, long storedUpTo) {}
+  public record Advance(int group, long chosenUpTo, long storedUpTo) {
+    /** A node of release 0.8 sends its hints only to the nodes that it knows as witnesses. */
+    public static final long NO_HINT = -1;
+  }
 
   /**
    * Asks for a grant.

@@ -172,7 +172,6 @@ public final class HeartbeatCodec {
   private static List<Heartbeats.Advance> readAdvances(Heartbeat in)
       throws MalformedMessageException {
     int count = in.getAdvancedGroupsCount();
-    // Up to release 0.8, only witnesses get this list. Without a number, the log would not shrink.
     boolean hasStored = in.getAdvancedStoredUpToCount() > 0;
     if (count > Heartbeats.MAX_ADVANCES
         || in.getAdvancedChosenUpToCount() != count
@@ -185,7 +184,7 @@ public final class HeartbeatCodec {
           new Heartbeats.Advance(
               in.getAdvancedGroups(i),
               in.getAdvancedChosenUpTo(i),
-              hasStored ? in.getAdvancedStoredUpTo(i) : in.getAdvancedChosenUpTo(i)));
+              hasStored ? in.getAdvancedStoredUpTo(i) : Heartbeats.Advance.NO_HINT));
     }
     return advances;
   }

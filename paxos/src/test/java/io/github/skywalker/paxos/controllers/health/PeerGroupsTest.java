@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.controllers.health;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,6 +8,7 @@ import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
 import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
+import io.github.skywalker.paxos.runtime.codec.HeartbeatCodec;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +25,27 @@ class PeerGroupsTest {
 
     assertFalse(peers.lacks(2, 7));
     assertTrue(peers.lacks(2, 8));
+  }
+
+  @Test
+  void onlyAFullMemberCountsTheChosenInstancesOfAHeartbeatWithoutHintsAsStored() throws Exception {
+    var withHint = HeartbeatCodec.write(Plain.heartbeat(10, 1, List.of()));
+    withHint.addMarksBuilder().setGroup(7).setChosenUpTo(5).setStoredUpTo(3);
+    Heartbeats.Heartbeat ofLastRelease =
+        HeartbeatCodec.read(
+            HeartbeatCodec.write(Plain.heartbeat(20, 2, List.of()))
+                .addAdvancedGroups(7)
+                .addAdvancedChosenUpTo(9)
+                .build());
+
+    for (boolean isWitness : List.of(false, true)) {
+      PeerGroups peers = new PeerGroups(1, isWitness, ChangedGroups.unobserved());
+      peers.heard(2, 1, HeartbeatCodec.read(withHint.build()), true, 0);
+      peers.heard(2, 1, ofLastRelease, true, 0);
+
+      assertEquals(9, peers.find(2, 7).chosenUpTo());
+      assertEquals(isWitness ? 3 : 9, peers.find(2, 7).storedUpTo());
+    }
   }
 
   @Test

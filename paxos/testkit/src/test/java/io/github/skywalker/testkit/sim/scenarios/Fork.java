@@ -72,7 +72,9 @@ final class Fork {
     script.pass(script.swarm.longestNanos());
     script.fabric.conditions().calm();
     script.pass(SETTLING_NANOS);
-    check();
+    if (!script.hasFailed()) {
+      check();
+    }
   }
 
   /** Has the values acknowledged that the rollback loses. Sometimes a checkpoint covers them. */
