@@ -19,7 +19,8 @@ public final class SilencedLogs implements BeforeAllCallback, AfterAllCallback {
       List.of(
           "io.github.skywalker.paxos",
           "io.github.skywalker.storage",
-          "io.github.skywalker.network.feed");
+          "io.github.skywalker.network.feed",
+          "io.github.skywalker.network.requests");
 
   @Override
   public void beforeAll(ExtensionContext context) {

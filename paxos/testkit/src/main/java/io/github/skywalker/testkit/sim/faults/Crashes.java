@@ -93,7 +93,7 @@ public final class Crashes {
   }
 
   /** Kills a process or cuts the power of its host, and starts it again later. */
-  void crash(SplittableRandom random, Host host, boolean power) {
+  public void crash(SplittableRandom random, Host host, boolean power) {
     if (!host.isUp() || agenda.hasStopped()) {
       return;
     }

@@ -147,6 +147,11 @@ final class ReleasesRun {
       var _ = propose(host, group, 0, releases.drawBug(random, group));
     }
     proposeSome(random, host, group);
+    Host other = hosts.get(random.nextInt(hosts.size()));
+    if (!other.equals(host) && random.nextInt(2) == 0) {
+      // Its next process cannot prove that the command was never acknowledged. Rule K8.
+      fabric.scheduler().after(0, () -> faults.crashes().crash(random, other, false));
+    }
   }
 
   private Command propose(
