@@ -113,8 +113,8 @@ public final class PaxosNode implements Node {
   private boolean outOfMemoryLogged;
 
   static {
-    NodeAccess.offer((options, world, probe) -> {
-      PaxosNode node = new PaxosNode(withNodeId(options, world), world, probe);
+    NodeAccess.offer((options, world, stepObserver) -> {
+      PaxosNode node = new PaxosNode(withNodeId(options, world), world, stepObserver);
       return new NodeAccess.Parts(node, node.resources, node.groups, node.shutdown);
     });
   }
@@ -200,19 +200,19 @@ public final class PaxosNode implements Node {
         .toList();
   }
 
-  PaxosNode(NodeOptions options, World world, StepObserver probe) throws IOException {
+  PaxosNode(NodeOptions options, World world, StepObserver stepObserver) throws IOException {
     this.options = options;
     log.info(
         "Node {} starts with Skywalker {} in {}",
         options.self(),
         Version.CURRENT,
         options.dataDirectory());
-    this.resources = NodeResources.open(options, world, probe);
+    this.resources = NodeResources.open(options, world, stepObserver);
     OpenGroups open = new OpenGroups(resources.changes());
     NodePeers connected = null;
     try {
       connected = new NodePeers(resources, open);
-      this.nodeGroups = new NodeGroups(resources, connected, open, probe);
+      this.nodeGroups = new NodeGroups(resources, connected, open, stepObserver);
     } catch (IOException | RuntimeException | Error failed) {
       if (connected != null) {
         connected.close();

@@ -63,7 +63,7 @@ final class HeldRequests {
 
   /** The requests that wait for the number of the shards with one name. */
   private static final class OfShards {
-    /** The first one has a key. */
+    /** The first one has a key, or waits for one of other shards. */
     final ArrayDeque<Held> proposals = new ArrayDeque<>();
 
     final List<Count> counts = new ArrayList<>();
@@ -198,8 +198,8 @@ final class HeldRequests {
    * name may be that of such an id.
    */
   private @Nullable OfShards shardsBefore(GroupKey group) {
-    String name = group.hasId() ? groups.nameOf(group.id()) : group.name();
-    String ofShards = name == null ? null : Shard.ofGroup(name).map(Shard::name).orElse(name);
+    String name = nameOf(group);
+    String ofShards = shardsNameOf(group);
     OfShards found = null;
     for (Map.Entry<String, OfShards> each : shards.entrySet()) {
       OfShards waiting = each.getValue();
@@ -212,6 +212,16 @@ final class HeldRequests {
       }
     }
     return found;
+  }
+
+  /** Returns null for an id that the copy of the catalog lacks. */
+  private @Nullable String nameOf(GroupKey group) {
+    return group.hasId() ? groups.nameOf(group.id()) : group.name();
+  }
+
+  private @Nullable String shardsNameOf(GroupKey group) {
+    String name = nameOf(group);
+    return name == null ? null : Shard.ofGroup(name).map(Shard::name).orElse(name);
   }
 
   /** Asks for a number until a deadline, unless another lookup ends by then. */
@@ -262,12 +272,35 @@ final class HeldRequests {
     } else {
       failed(waiting, upTo, ControlResult.ofFailure(requireNonNull(failure)));
     }
+    lookUpAgain(name, waiting);
+    resumeOtherShards();
+    noteIfEmpty();
+  }
+
+  private void lookUpAgain(String name, OfShards waiting) {
     Stream.concat(
-            Stream.ofNullable(waiting.proposals.peek()).map(first -> deadlineOf(first.proposal)),
+            Stream.ofNullable(waiting.proposals.peek())
+                .filter(first -> first.key != null)
+                .map(first -> deadlineOf(first.proposal)),
             waiting.counts.stream().map(each -> each.query.deadline))
         .min((one, other) -> Long.signum(one - other))
-        .ifPresentOrElse(next -> lookUp(name, waiting, next), () -> shards.remove(name));
-    noteIfEmpty();
+        .ifPresent(next -> lookUp(name, waiting, next));
+    if (waiting.proposals.isEmpty() && waiting.counts.isEmpty()) {
+      shards.remove(name);
+    }
+  }
+
+  /** Passes on the proposals that have waited only for those of other shards. */
+  private void resumeOtherShards() {
+    for (Map.Entry<String, OfShards> each : shards.entrySet()) {
+      Held first = each.getValue().proposals.peek();
+      if (first != null && first.key == null && !followsOtherShards(first)) {
+        takeProposals(each.getValue(), _ -> false, _ -> {});
+        lookUpAgain(each.getKey(), each.getValue());
+        resumeOtherShards();
+        return;
+      }
+    }
   }
 
   /** Silence ends the requests whose time is over, and a refusal those before the lookup. */
@@ -296,6 +329,9 @@ final class HeldRequests {
   private void takeProposals(OfShards waiting, Predicate<Held> isDue, Consumer<Held> byKey) {
     for (Held next = waiting.proposals.peek(); next != null; next = waiting.proposals.peek()) {
       if (next.key == null) {
+        if (followsOtherShards(next)) {
+          return;
+        }
         place(next.proposal);
       } else if (isDue.test(next)) {
         byKey.accept(next);
@@ -305,6 +341,15 @@ final class HeldRequests {
       waiting.proposals.remove();
     }
     noteDrained(waiting);
+  }
+
+  /** Whether an earlier proposal that still waits may be for the group of one without a key. */
+  private boolean followsOtherShards(Held held) {
+    String own = shardsNameOf(held.proposal.group);
+    return shards.entrySet().stream()
+        .filter(each -> own == null || own.equals(each.getKey()))
+        .map(each -> each.getValue().proposals.peek())
+        .anyMatch(first -> first != null && first.number < held.number);
   }
 
   private void noteDrained(OfShards waiting) {
@@ -487,8 +532,10 @@ final class HeldRequests {
   synchronized void close(String why) {
     closed = why;
     ProposeResult result = ProposeResult.of(Status.UNAVAILABLE, why);
-    for (OfShards waiting : shards.values()) {
-      takeProposals(waiting, any -> true, held -> end(held.proposal, result));
+    while (shards.values().stream().anyMatch(each -> !each.proposals.isEmpty())) {
+      for (OfShards waiting : shards.values()) {
+        takeProposals(waiting, any -> true, held -> end(held.proposal, result));
+      }
     }
     for (GroupKey key : List.copyOf(queues.keySet())) {
       int id = key.hasId() ? key.id() : groups.lastIdOf(key.name());

@@ -39,6 +39,7 @@ final class RequestSenderTest {
   private boolean isKnown;
   private boolean isOld;
   private boolean isSilent;
+  private boolean dropsLookups;
   private int proposed;
   private int lookups;
 
@@ -94,7 +95,7 @@ final class RequestSenderTest {
 
     @Override
     public void send(String node, GroupRequest whole) {
-      if (isSilent) {
+      if (isSilent || (dropsLookups && whole.getGroup() == Catalog.GROUP)) {
         return;
       }
       if (whole.getKind() == GroupRequest.Kind.FEED_CALL) { // Each lookup finds one more shard.
@@ -210,6 +211,21 @@ final class RequestSenderTest {
     loop.advance(ofSeconds(9));
 
     assertEquals(List.of(1, 2, 3), executed);
+  }
+
+  @Test
+  void anUnknownIdFollowsTheProposalsByKeyToAllShardsThatAreLookedUp() {
+    dropsLookups = true;
+    sender.proposeByKey(
+        "a", 0, new byte[1], ProposeOptions.DEFAULT, ofSeconds(4), _ -> results.add("own"));
+    sender.proposeByKey(
+        "other", 0, new byte[1], ProposeOptions.DEFAULT, ofSeconds(1), _ -> results.add("other"));
+    propose(BY_ID);
+    isKnown = true;
+
+    loop.advance(ofSeconds(9));
+
+    assertEquals(List.of("other", "own", "1 OK"), results);
   }
 
   @Test

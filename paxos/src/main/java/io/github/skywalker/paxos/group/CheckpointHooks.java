@@ -198,7 +198,7 @@ record CheckpointHooks(
 
   @Override
   public void cleaned(long upTo) {
-    services.probe().cleaned(context.options().id(), upTo);
+    services.stepObserver().cleaned(context.options().id(), upTo);
     context.observer().cleaned(context.options().id(), upTo);
     context.progressed().run();
   }

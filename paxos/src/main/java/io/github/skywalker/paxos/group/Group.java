@@ -332,7 +332,7 @@ public final class Group {
 
     @Override
     public Value read(long instance) throws IOException {
-      services.probe().readAgain(id(), instance);
+      services.stepObserver().readAgain(id(), instance);
       return isWitness() ? Value.NOOP : groupLog.read(instance);
     }
   }

@@ -20,7 +20,7 @@ public final class NodeAccess {
       Node api, NodeResources resources, GroupRegistry groups, NodeShutdown shutdown) {}
 
   public interface Starter {
-    Parts start(NodeOptions options, World world, StepObserver probe) throws IOException;
+    Parts start(NodeOptions options, World world, StepObserver stepObserver) throws IOException;
   }
 
   private static volatile @Nullable Starter starter;

@@ -79,7 +79,7 @@ public final class NodeGroups {
    * Opens the groups of the options, and adds them to an empty map. They take part when their
    * members have answered.
    */
-  public NodeGroups(NodeResources resources, NodePeers peers, OpenGroups open, StepObserver probe)
+  public NodeGroups(NodeResources resources, NodePeers peers, OpenGroups open, StepObserver stepObserver)
       throws IOException {
     NodeOptions options = resources.options();
     Clock clock = resources.clock();
@@ -98,7 +98,7 @@ public final class NodeGroups {
             limits(),
             new Changes(),
             new ResultCounter(options.observer()),
-            probe,
+            stepObserver,
             peers.catalog);
     this.space = new VolumeKeeper(services, open, this::announceFullDisk);
     this.monitors =

@@ -36,7 +36,7 @@ final class LogBound {
   private final LogStore store;
   private final Map<Integer, Group> groups;
   private final CheckpointTurns turns;
-  private final StepObserver probe;
+  private final StepObserver stepObserver;
   private final long leastBytes;
   private final long bytesAtStart;
   private final long startedAt;
@@ -55,12 +55,12 @@ final class LogBound {
       NodeResources resources,
       Map<Integer, Group> groups,
       CheckpointTurns turns,
-      StepObserver probe) {
+      StepObserver stepObserver) {
     this.resources = resources;
     this.store = resources.storage().log();
     this.groups = groups;
     this.turns = turns;
-    this.probe = probe;
+    this.stepObserver = stepObserver;
     this.leastBytes = resources.world().leastLogBound(resources.options());
     this.bytesAtStart = store.usedBytes();
     this.startedAt = resources.clock().nanos();
@@ -133,7 +133,7 @@ final class LogBound {
   private CheckpointTurns.Request request(int id, CheckpointScheduler checkpoints, long upTo) {
     Runnable shorten =
         () -> {
-          probe.exceedsLogBound(id);
+          stepObserver.exceedsLogBound(id);
           checkpoints.shortenLog(upTo);
         };
     return CheckpointTurns.Request.of(

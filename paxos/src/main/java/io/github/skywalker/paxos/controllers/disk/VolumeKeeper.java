@@ -110,7 +110,7 @@ public final class VolumeKeeper {
     this.fullDisks = services.peers().shortages().disks();
     this.transfers = services.peers().checkpoints().progress();
     this.turns = new CheckpointTurns(clock);
-    this.bound = new LogBound(resources, groups, turns, services.probe());
+    this.bound = new LogBound(resources, groups, turns, services.stepObserver());
     this.replay = new ReplayBound(resources, groups, turns);
     this.plan = new VolumePlan(options.diskReserveBytes());
     this.share = resources.machineShare();

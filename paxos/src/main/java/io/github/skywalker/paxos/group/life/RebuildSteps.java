@@ -324,7 +324,7 @@ public final class RebuildSteps {
         first,
         last);
     parts.services().peers().comparison().forget(parts.id());
-    parts.services().probe().rebuilt(parts.id());
+    parts.services().stepObserver().rebuilt(parts.id());
     Consumer<Life.Transition> done = on -> on.stepDone(task.ticket);
     life.step(done);
     applier.queue().restart(next, () -> life.awaits(task.ticket));

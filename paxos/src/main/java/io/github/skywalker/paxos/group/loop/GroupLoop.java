@@ -262,9 +262,9 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
               + replica.lostUpTo();
     }
     if (why == null) {
-      services.probe().recovered(options.id(), replica);
+      services.stepObserver().recovered(options.id(), replica);
     } else {
-      services.probe().damaged(options.id(), why);
+      services.stepObserver().damaged(options.id(), why);
     }
   }
 
@@ -435,7 +435,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
 
   /** Carries out the result of a step, in the order that {@link Ready} requires. */
   private void carryOut(Event event, Ready ready, @Nullable Runnable whenSynced) {
-    services.probe().stepped(options.id(), replica, event, ready);
+    services.stepObserver().stepped(options.id(), replica, event, ready);
     if (trace != null) {
       trace.stepped(event, ready);
     }
@@ -573,7 +573,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
   /** The records of a step are on disk: sends the messages that waited for them. Rule D2. */
   @NotInlined
   private void synced(Ready ready, @Nullable Runnable whenSynced) {
-    services.probe().synced(options.id(), ready);
+    services.stepObserver().synced(options.id(), ready);
     sender.send(ready.afterSync);
     if (writeAhead != null) {
       writeAhead.synced(ready);

@@ -69,7 +69,7 @@ public final class MachineResults implements ApplyListener {
 
   private final LifeLoop life;
   private final Proposals proposals;
-  private final StepObserver probe;
+  private final StepObserver stepObserver;
   private final Comparisons comparisons;
 
   /** Whether the group was stopped or removed, rather than halted. */
@@ -105,7 +105,7 @@ public final class MachineResults implements ApplyListener {
     this.core = core;
     this.life = life;
     this.proposals = proposals;
-    this.probe = services.probe();
+    this.stepObserver = services.stepObserver();
 
     this.comparisons = new Comparisons(context, services.peers(), status, life, host);
   }
@@ -309,7 +309,7 @@ public final class MachineResults implements ApplyListener {
   @Override
   public void applied(long instance) {
     passOnAnswers();
-    probe.applied(options.id(), instance);
+    stepObserver.applied(options.id(), instance);
     comparisons.applied(instance);
   }
 
@@ -325,7 +325,7 @@ public final class MachineResults implements ApplyListener {
         "Group {}: the machines have loaded the checkpoint of instance {}.",
         context.groupLabel(),
         instance);
-    probe.restored(options.id(), instance);
+    stepObserver.restored(options.id(), instance);
     context.observer().restored(options.id(), instance);
   }
 }

@@ -29,7 +29,7 @@ import java.util.function.LongSupplier;
  *
  * @param changes receives the changes in groups that concern the whole node
  * @param results counts the results of proposals
- * @param probe watches each step in tests
+ * @param stepObserver watches each step in tests
  * @param catalog set once by a managed node, because its catalog is one of these groups
  */
 public record NodeServices(
@@ -38,7 +38,7 @@ public record NodeServices(
     Limits limits,
     GroupChanges changes,
     ResultCounter results,
-    StepObserver probe,
+    StepObserver stepObserver,
     AtomicReference<CatalogFacts> catalog) {
 
   /** Returns the services for a group whose requests other groups must not crowd out. */
@@ -55,7 +55,7 @@ public record NodeServices(
             limits.backlogs,
             limits.elections,
             limits.tailShare);
-    return new NodeServices(resources, peers, own, changes, results, probe, catalog);
+    return new NodeServices(resources, peers, own, changes, results, stepObserver, catalog);
   }
 
   public CatalogFacts facts() {

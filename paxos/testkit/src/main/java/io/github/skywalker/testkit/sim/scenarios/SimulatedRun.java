@@ -9,7 +9,7 @@ import io.github.skywalker.testkit.sim.checks.Operations;
 import io.github.skywalker.testkit.sim.checks.Oracle;
 import io.github.skywalker.testkit.sim.checks.SecondRun;
 import io.github.skywalker.testkit.sim.faults.FaultInjector;
-import io.github.skywalker.testkit.sim.loads.Questions;
+import io.github.skywalker.testkit.sim.loads.QueryClients;
 import io.github.skywalker.testkit.sim.world.Agenda;
 import io.github.skywalker.testkit.sim.world.Bias;
 import io.github.skywalker.testkit.sim.world.CheckpointForger;
@@ -178,7 +178,7 @@ public final class SimulatedRun {
 
   private void play() {
     if (hosted != null) {
-      new Questions(script, agenda, hosted).begin();
+      new QueryClients(script, agenda, hosted).begin();
     }
     Rare.listen(mark -> figures.count(Figures.RARE + mark), scenario.steps());
     if (hosted == null && !judge.hasFailed()) {

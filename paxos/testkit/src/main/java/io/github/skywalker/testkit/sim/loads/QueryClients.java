@@ -20,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
  * answer belongs to this state. Together, the queries are linearizable.
  */
 @NullMarked
-public final class Questions {
+public final class QueryClients {
 
   /** Half of the queries are linearizable. */
   private static final List<ReadConsistency> CONSISTENCIES =
@@ -34,7 +34,7 @@ public final class Questions {
   private final Agenda agenda;
   private final HostedMachines hosted;
 
-  public Questions(Script script, Agenda agenda, HostedMachines hosted) {
+  public QueryClients(Script script, Agenda agenda, HostedMachines hosted) {
     this.script = script;
     this.agenda = agenda;
     this.hosted = hosted;
