@@ -167,17 +167,7 @@ class LogProcessTest {
       Path data = Files.createDirectory(directory.resolve(call));
       Path trace = directory.resolve(call + ".trace");
       List<String> strace =
-          List.of(
-              "strace",
-              "-f",
-              "-y",
-              "-qq",
-              "-o",
-              trace.toString(),
-              "-e",
-              "trace=fdatasync,pwrite64",
-              "-e",
-              "inject=" + call + ":error=EIO:when=150");
+          onSegments(data, trace, "fdatasync,pwrite64", call + ":error=EIO:when=150");
       acknowledged.clear();
       String failure = runUntilItFails(strace, data, 0, VALUE_BYTES);
       assertTrue(failure.contains("Input/output error"), failure);
@@ -199,12 +189,7 @@ class LogProcessTest {
     assumeTrue(mayTrace(), "strace is not there, or may not be used");
     Path data = Files.createDirectory(directory.resolve("data"));
     Path trace = directory.resolve("trace");
-    List<String> strace = new ArrayList<>(List.of("strace", "-f", "-qq", "-o", trace.toString()));
-    strace.addAll(List.of("-e", "trace=pread64", "-e", "inject=pread64:error=EIO:when=1"));
-    for (int file = 0; file < 20; file++) {
-      String name = String.format(Locale.ROOT, "log/%08d.segment", file);
-      strace.addAll(List.of("-P", data.resolve(name).toString()));
-    }
+    List<String> strace = onSegments(data, trace, "pread64", "pread64:error=EIO:when=1");
     Process process = LogProcess.start(strace, data, 0, VALUE_BYTES, 1_000, 50);
     try (BufferedReader said = process.inputReader(UTF_8)) {
       String failure = LogProcess.follow(said, acknowledged, Integer.MAX_VALUE);
@@ -212,6 +197,17 @@ class LogProcessTest {
     }
     process.waitFor();
     check(data, VALUE_BYTES);
+  }
+
+  /** Injects an error into calls on segments. The log continues after an error of its mark. */
+  private static List<String> onSegments(Path data, Path trace, String calls, String error) {
+    List<String> strace = new ArrayList<>(List.of("strace", "-f", "-y", "-qq"));
+    strace.addAll(List.of("-o", trace.toString(), "-e", "trace=" + calls, "-e", "inject=" + error));
+    for (int file = 0; file < 200; file++) {
+      String name = String.format(Locale.ROOT, "log/%08d.segment", file);
+      strace.addAll(List.of("-P", data.resolve(name).toString()));
+    }
+    return strace;
   }
 
   private static boolean mayTrace() throws InterruptedException {

@@ -355,16 +355,13 @@ final class BugsRun {
     }
     if (!members(report -> report.dispute().isPresent() || report.state() == State.WAITING)
         .isEmpty()) {
-      withAny(
-          rightHosts(),
-          right -> {
-            states.allowPassing();
-            call(
-                right,
-                "decision",
-                control(cluster.anyOf(members())).resolveDispute(group, right.nodeId()));
-          });
+      withAny(rightHosts(), right -> name(right, cluster.anyOf(members())));
     }
+  }
+
+  private void name(Host right, Host asked) {
+    states.allowPassing();
+    call(right, "decision", control(asked).resolveDispute(group, right.nodeId()));
   }
 
   private void correct() {
@@ -423,9 +420,7 @@ final class BugsRun {
     }
     if (isAdvised(Advice.NAME_OTHER_STATE)) {
       // The keepers may be damaged, while a restart has left an overruled member with their state.
-      withAny(
-          members().stream().filter(states::startsRight).toList(),
-          right -> call(right, "decision", control(right).resolveDispute(group, right.nodeId())));
+      withAny(members().stream().filter(states::startsRight).toList(), right -> name(right, right));
     }
     return rightMembers().equals(members());
   }
