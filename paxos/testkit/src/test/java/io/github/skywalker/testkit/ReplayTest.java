@@ -383,7 +383,12 @@ class ReplayTest {
             .groupType("other", group -> group.machine(new Notes()))
             .foundingDelay(Duration.ofMillis(100))
             .groupType(
-                "notes", group -> group.machine(live).maxElectionDelay(Duration.ofMillis(50)))
+                "notes",
+                group ->
+                    group
+                        .machine(live)
+                        .skipFailedCommands(false)
+                        .maxElectionDelay(Duration.ofMillis(50)))
             .build();
     int group;
     int other;
