@@ -93,7 +93,7 @@ class PropertiesTest {
           skywalker.groups.a=ledger             | skywalker.groups.a           | No GroupType bean
           skywalker.coordination.group=         | skywalker.coordination.group | length
           skywalker.coordination.lease=10       | skywalker.coordination.lease | 100 ms and 1 hour
-          skywalker.coordination.longest-lease=2h| coordination.longest-lease  | between 0 and 1 hour
+          skywalker.coordination.longest-lease=2h| coordination.longest-lease  | 0, or between 100 ms and 1 hour
           skywalker.coordination.tokens-above=-1| coordination.tokens-above    | between 0
           skywalker.tls.key=node.key            | skywalker.tls.certificate    | missing
           skywalker.tls.certificate=node.pem    | skywalker.tls.certificate    | does not exist

@@ -181,7 +181,7 @@ class HardRestoresTest {
     useRocksDb(3);
     cluster.found();
     String other = neighbourOf("big", "small");
-    cluster.call(new Fill("big", "a", 6000));
+    cluster.call(new Fill("big", "a", 20_000));
     cluster.call(new Drawers.Append("big", "large", 9 << 20));
     List<String> earlier = cluster.dump("big");
     Instant time = now();
@@ -209,7 +209,7 @@ class HardRestoresTest {
     assertFalse(restored.join().isEmpty());
     assertTrue(whileApplying > 1, "no query has met the restore");
     assertTrue(
-        Set.of(List.of(3001L, 3001L), List.of(6001L, 6001L)).containsAll(seen), seen::toString);
+        Set.of(List.of(3001L, 3001L), List.of(20_001L, 20_001L)).containsAll(seen), seen::toString);
     assertEquals(earlier, cluster.dump("big"));
   }
 
