@@ -131,10 +131,24 @@ final class MessageDispatcher {
     return number >= 0 && number <= MAX_NUMBER;
   }
 
-  /** A heartbeat has told the {@code chosenUpTo} of a peer. */
-  void heard(int from, long chosenUpTo, long nowNanos) {
-    if (isNumber(chosenUpTo)) {
-      learner.heard(from, chosenUpTo, nowNanos);
+  /**
+   * A heartbeat has told the {@code chosenUpTo} of a peer. If it has executed a change, its ballots
+   * of earlier epochs have ended. Rule L12.
+   */
+  void heard(int from, int fromBoot, long chosenUpTo, long nowNanos) {
+    if (!isNumber(chosenUpTo)) {
+      return;
+    }
+    learner.heard(from, chosenUpTo, nowNanos);
+    Ballot promised = acceptor.promised();
+    long epoch = state.membership().version();
+    if (promised.node() == from
+        && promised.boot() == fromBoot
+        && promised.epoch() < epoch
+        && epoch <= chosenUpTo
+        && !acceptor.isReleased()) {
+      now = nowNanos;
+      releaseBallot(promised);
     }
   }
 

@@ -666,7 +666,7 @@ public final class Replica {
       dispatcher.ended(node, told.boot(), told.chosenUpTo(), now);
     } else {
       disagreement.tell(node); // The node has not halted, so the last message may be lost.
-      dispatcher.heard(node, told.chosenUpTo(), now);
+      dispatcher.heard(node, told.boot(), told.chosenUpTo(), now);
     }
   }
 
