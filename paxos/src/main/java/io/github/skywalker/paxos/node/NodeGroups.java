@@ -79,7 +79,8 @@ public final class NodeGroups {
    * Opens the groups of the options, and adds them to an empty map. They take part when their
    * members have answered.
    */
-  public NodeGroups(NodeResources resources, NodePeers peers, OpenGroups open, StepObserver stepObserver)
+  public NodeGroups(
+      NodeResources resources, NodePeers peers, OpenGroups open, StepObserver stepObserver)
       throws IOException {
     NodeOptions options = resources.options();
     Clock clock = resources.clock();

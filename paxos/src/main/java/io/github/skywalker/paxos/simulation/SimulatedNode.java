@@ -102,8 +102,8 @@ public final class SimulatedNode {
   }
 
   /** Starts the node. Its recovery ends before the call returns. */
-  public static SimulatedNode start(NodeOptions options, Surroundings under, StepObserver stepObserver)
-      throws IOException {
+  public static SimulatedNode start(
+      NodeOptions options, Surroundings under, StepObserver stepObserver) throws IOException {
     Reflection.initialize(PaxosNode.class);
     return new SimulatedNode(NodeAccess.starter().start(options, under, stepObserver));
   }
