@@ -291,9 +291,17 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
   /* Events. */
 
   /** Steps the replica with an event, on the group loop. Thread: any. */
-  @Override
   public void post(Event event) {
     loop.execute(() -> step(event));
+  }
+
+  @Override
+  public void checkConnections() {
+    loop.execute(this::tellConnections);
+  }
+
+  private void tellConnections() {
+    knownPeers.takeConnected().forEach(peer -> step(new Event.Connected(peer)));
   }
 
   /**
@@ -345,6 +353,9 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
   /** Steps the replica with an event. */
   @NotInlined
   public void step(Event event) {
+    if (event instanceof Event.Received) {
+      tellConnections(); // With many groups, a message can precede checkConnections. Rule V1.
+    }
     take(event, null);
     readLostValues();
     deadline = replica.nextDeadline();
@@ -441,9 +452,8 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
     }
     publish(); // Before the answers, so that their receivers see the change.
     sender.send(ready);
-    if (!ready.probes
-        .isEmpty()) { // The answer to a forwarded entry or a read also takes a round trip between
-      // the other nodes.
+    if (!ready.probes.isEmpty()) {
+      // The answer to a forwarded entry or a read also takes a round trip between the other nodes.
       long wait = options.retryPeriod().toNanos() / Ready.PROBE_SHARE;
       for (int peer : ready.probes) {
         services

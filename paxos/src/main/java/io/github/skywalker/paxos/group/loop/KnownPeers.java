@@ -6,6 +6,7 @@ import io.github.skywalker.paxos.group.status.GroupView;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * The peers whose events one replica gets. A peer stays until the replica ends, because a former
@@ -19,9 +20,26 @@ final class KnownPeers {
   private int[] peers = {};
   private boolean hasEnded;
 
+  /** The number of the last connection that the replica has heard of. */
+  private int connections;
+
   KnownPeers(PeerEvents events, PeerEvents.Subscriber replica) {
     this.events = events;
     this.replica = replica;
+    this.connections = events.connections();
+  }
+
+  /** Returns the known peers that were connected since the last call. */
+  List<Integer> takeConnected() {
+    int before = connections;
+    connections = events.connections();
+    return connections == before || hasEnded
+        ? List.of()
+        : events.connectedAfter(before).stream().filter(this::knows).toList();
+  }
+
+  private boolean knows(int peer) {
+    return Ints.contains(peers, peer) || Ints.contains(peers, PeerEvents.ANY_PEER);
   }
 
   /** Called before a step, so that a change of the grants during the step causes another one. */

@@ -1,9 +1,9 @@
 package io.github.skywalker.paxos.group.services;
 
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.github.skywalker.paxos.group.status.GroupView;
-import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
@@ -46,7 +46,8 @@ public final class PeerEvents {
     /** See {@link io.github.skywalker.paxos.protocol.core.Replica#needsGrants}. */
     void checkGrants(boolean areSettled);
 
-    void post(Event event);
+    /** Makes the replica ask for {@link #connectedAfter}. */
+    void checkConnections();
   }
 
   private enum Kind {
@@ -67,6 +68,12 @@ public final class PeerEvents {
 
   /* Guarded by this. */
   private final Map<Integer, Set<Subscriber>> byPeer = new TreeMap<>();
+
+  /** The number of the last connection of each peer. */
+  private final Map<Integer, Integer> lastConnections = new TreeMap<>();
+
+  /** Also read without the lock. */
+  private volatile int connections;
 
   /** The events whose first slice has not run. A repetition of such an event is dropped. */
   private final Set<Cause> waiting = new LinkedHashSet<>();
@@ -96,7 +103,22 @@ public final class PeerEvents {
 
   /** A peer was connected, so messages over the former connection may be lost. */
   public void connected(int peer) {
+    synchronized (this) {
+      int number = connections + 1;
+      lastConnections.put(peer, number);
+      connections = number;
+    }
     add(new Cause(Kind.CONNECTED, peer));
+  }
+
+  /** Returns the number of the connections that were made since the start. */
+  public int connections() {
+    return connections;
+  }
+
+  /** Returns the peers that were connected after {@link #connections} had returned a number. */
+  public synchronized List<Integer> connectedAfter(int number) {
+    return List.copyOf(Maps.filterValues(lastConnections, last -> last > number).keySet());
   }
 
   /** The grant of this node to a peer has begun or ended. Its groups may contend now. */
@@ -212,7 +234,7 @@ public final class PeerEvents {
 
   private static void wake(Subscriber replica, Cause cause) {
     if (cause.kind == Kind.CONNECTED) {
-      replica.post(new Event.Connected(cause.peer));
+      replica.checkConnections();
     } else if (cause.kind == Kind.GIVEN
         || replica.view().leadsOrContends()
         || (cause.kind == Kind.GONE && replica.view().promised().node() == cause.peer)) {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
 import io.github.skywalker.paxos.group.status.GroupView;
-import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.util.RunLoop;
@@ -38,8 +37,7 @@ final class PeerEventsTest {
     }
 
     @Override
-    public void post(Event event) {
-      assertEquals(new Event.Connected(2), event);
+    public void checkConnections() {
       checkGrants(false);
     }
   }
