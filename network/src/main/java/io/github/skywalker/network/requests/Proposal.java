@@ -43,7 +43,7 @@ final class Proposal implements Runnable {
   final int bytes;
   final long timeoutNanos;
 
-  /** The key of the session. {@link HeldRequests} replaces a name by the id. */
+  /** The key of the session. {@link UnknownGroups} replaces a name by the id. */
   GroupKey group;
 
   /** Null until the proposal is admitted. */
