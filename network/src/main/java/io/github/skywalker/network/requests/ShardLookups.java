@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
 final class ShardLookups {
   private static final long LEAST_TIMEOUT_NANOS = 1_000_000;
 
-  /** While the catalog is silent, the requests whose deadlines lie within this time end together. */
+  /**
+   * While the catalog is silent, the requests whose deadlines lie within this time end together.
+   */
   private static final long LEAST_REPETITION_NANOS = 20_000_000;
 
   /**

@@ -67,9 +67,7 @@ final class UnknownGroups {
   synchronized void place(Proposal proposal) {
     GroupKey key = groups.resolve(proposal.group);
     if (!groups.isReady(key)) {
-      queues
-          .computeIfAbsent(key, absent -> new ArrayDeque<>())
-          .add(new Held(++added, proposal));
+      queues.computeIfAbsent(key, absent -> new ArrayDeque<>()).add(new Held(++added, proposal));
       isEmpty = false;
       if (!ticks) {
         ticks = true;
@@ -202,7 +200,9 @@ final class UnknownGroups {
     }
   }
 
-  /** Ends all proposals. The router of a known group does that, because it may have earlier ones. */
+  /**
+   * Ends all proposals. The router of a known group does that, because it may have earlier ones.
+   */
   synchronized void close(ProposeResult result) {
     for (GroupKey key : List.copyOf(queues.keySet())) {
       int id = key.hasId() ? key.id() : groups.lastIdOf(key.name());
