@@ -22,14 +22,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class QueryClients {
 
-  /** Half of the queries are linearizable. */
-  private static final List<ReadConsistency> CONSISTENCIES =
-      List.of(
-          ReadConsistency.LINEARIZABLE,
-          ReadConsistency.LINEARIZABLE,
-          ReadConsistency.LOCAL,
-          ReadConsistency.LEASE);
-
   private final Script script;
   private final Agenda agenda;
   private final HostedMachines hosted;
@@ -57,7 +49,7 @@ public final class QueryClients {
   private void ask(
       SplittableRandom random, int machine, Function<RandomGenerator, byte[]> questions) {
     Host host = script.hosts.get(random.nextInt(script.hosts.size()));
-    ReadConsistency consistency = CONSISTENCIES.get(random.nextInt(CONSISTENCIES.size()));
+    ReadConsistency consistency = RoutedClients.drawConsistency(random);
     List<Integer> groups = hosted.groups();
     if (!groups.isEmpty()) {
       var key = new HostedMachines.Key(groups.get(random.nextInt(groups.size())), machine);

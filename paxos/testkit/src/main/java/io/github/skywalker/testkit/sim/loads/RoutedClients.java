@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
+import java.util.random.RandomGenerator;
 
 /** Proposes to managed groups and queries them, on any nodes. */
 public final class RoutedClients {
@@ -156,7 +157,7 @@ public final class RoutedClients {
         2 * script.swarm.proposeEveryNanos,
         operator,
         (random, host, group) -> {
-          ReadConsistency consistency = CONSISTENCIES.get(random.nextInt(CONSISTENCIES.size()));
+          ReadConsistency consistency = drawConsistency(random);
           // Several queries share a request. Rule E21.
           for (int left = random.nextInt(4) == 0 ? 3 : 1; left > 0; left--) {
             query(host, group.id, consistency, count -> {});
@@ -376,5 +377,9 @@ public final class RoutedClients {
         .filter(Objects::nonNull)
         .findFirst()
         .orElse(null);
+  }
+
+  static ReadConsistency drawConsistency(RandomGenerator random) {
+    return CONSISTENCIES.get(random.nextInt(CONSISTENCIES.size()));
   }
 }
