@@ -117,7 +117,7 @@ final class ReturnCostTest {
     VirtualBed.pass(Duration.ofSeconds(10));
     assertEquals(0, led(2));
     assertSteps(20, "GrantsChanged", 1.5);
-    assertSteps(20, "Learn", 1.2);
+    assertSteps(20, "Learn", 1.3); // Some replicas compare their logs with two peers. Rule V1.
 
     cluster.worlds.get(2).drops = message -> false;
     writeUntil(ready::isDone);

@@ -9,6 +9,7 @@ import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.NotInlined;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -95,7 +96,8 @@ final class Learner {
 
   /** Called before the first step, when the log was replayed. */
   void start() {
-    comparison.open();
+    comparison.start(
+        Arrays.stream(new Voters(state.membership()).nodes()).filter(node -> node != self));
   }
 
   /** A proposer announces that its count has reached an instance. Rule A5. */
@@ -155,9 +157,9 @@ final class Learner {
       return;
     }
     note(from, chosenUpTo);
+    comparison.heard(from, chosenUpTo, now);
     take();
     askIfLacking(now);
-    comparison.heard(from, chosenUpTo, now);
   }
 
   /** Notes the {@code chosenUpTo} of a peer, and does nothing else. */
@@ -279,8 +281,9 @@ final class Learner {
     if (state.isFoundingUnknown()) {
       return; // Values can be executed only when the founding membership is known.
     }
+    long before = instances.chosenUpTo();
     if ((disagreement.isOutvoted(from) && !disagreement.isOpen())
-        || comparison.holdsBack(from, answer.first())) {
+        || (answer.first() > before && comparison.needsLast(from))) {
       return;
     }
     long instance = answer.first();
@@ -291,7 +294,7 @@ final class Learner {
       }
       instance++;
     }
-    comparison.learned(from, answer.first(), instance - 1);
+    comparison.learned(from, answer.first(), instance - 1, before);
     if (from == asked) {
       asking = null;
       isAnswering = true;
@@ -303,7 +306,7 @@ final class Learner {
   /** A peer has reported the checksum of a chosen value, in place of the value. */
   void checksum(int from, long instance, int checksum, long now) {
     disagreement.note(from, instance, instances.differs(instance, checksum));
-    if (comparison.learned(from, instance, instance)) {
+    if (comparison.learned(from, instance, instance, instances.chosenUpTo())) {
       askAgain(now); // The request for the comparison may also have been one for the later values.
     }
   }
@@ -380,7 +383,7 @@ final class Learner {
       waitsAt = -1;
     } else if (waits || asking == null) {
       if (isAnswering || !mayComeFromLeader(now)) {
-        ask(lack() > 0 ? nextToAsk() : wantedBy, now);
+        ask(lack() > 0 ? nextToAsk() : wantedBy);
         startPause(now);
       } else if (waitsAt != instances.chosenUpTo() || asking == null) {
         waitsAt = instances.chosenUpTo();
@@ -428,11 +431,11 @@ final class Learner {
     return first;
   }
 
-  private void ask(int node, long now) {
+  private void ask(int node) {
     asked = node;
     waitsAt = -1;
-    if (node != 0 && !comparison.precedesLearning(node, now)) {
-      out.send(node, new Learn(instances.chosenUpTo() + 1));
+    if (node != 0) {
+      comparison.askForNext(node);
     }
   }
 
@@ -481,7 +484,7 @@ final class Learner {
   /** Repeats the request for missing instances now, because messages may have been lost. */
   void askAgain(long now) {
     if (isLacking(now)) {
-      ask(nextToAsk(), now);
+      ask(nextToAsk());
       startPause(now);
     }
   }
@@ -503,11 +506,11 @@ final class Learner {
         asking = null; // The read has given up, or a disagreement has to be settled first.
       } else if (waitsAt >= 0) {
         if (!asking.isQueued(announced.node()) || !mayComeFromLeader(now)) {
-          ask(next, now);
+          ask(next);
           startPause(now);
         }
       } else if (!asking.isAnswerComing(asked) && (asking.mayRepeat(next) || next != asked)) {
-        ask(next, now);
+        ask(next);
       }
     }
   }

@@ -1,5 +1,8 @@
 package io.github.skywalker.paxos.protocol.core;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.primitives.Ints;
 import io.github.skywalker.paxos.protocol.core.Message.Learn;
 import java.util.Arrays;
 import java.util.Set;
@@ -7,14 +10,16 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks peers for the last value that this node knew when it started or was connected to them. The
- * answer shows whether their logs continue from the same value: Rule V1. Without this comparison,
- * the node would not notice that a majority has chosen other values while it was away. Later values
- * cannot show that, because this node learns them from the peers.
+ * Checks that the log of a peer continues from the last value of this node: Rule V1. Otherwise the
+ * node would not notice that a majority has chosen other values while it was away.
+ *
+ * <p>After a start, a new connection or a checkpoint, a peer is <em>uncompared</em> until it has
+ * sent that value. Requests to such a peer begin with that value, and its answers count only if
+ * they do. Votes do not wait, so the value is kept while a leader is asked for it.
  */
 final class LogComparison {
 
-  /** The most requests for one comparison. Peers that have deleted the value may never answer. */
+  /** The most requests to one peer. A peer that has deleted the value may never answer. */
   private static final int MAX_REQUESTS = 6;
 
   private static final int[] NOBODY = new int[0];
@@ -24,25 +29,20 @@ final class LogComparison {
   private final StepOutput out;
   private final long retryNanos;
 
-  /** Null unless a peer is being asked. */
-  private @Nullable RetryTimer retry;
-
-  /**
-   * The peers that were not asked since they were connected. An array saves memory in thousands of
-   * idle groups.
-   */
+  /** An array saves memory in thousands of idle groups. */
   private int[] uncompared = NOBODY;
 
-  /** The instance whose comparison is open; 0 if there is none. */
+  /** A peer for each request that it has not answered; null if there is none. */
+  private @Nullable Multiset<Integer> unanswered;
+
+  /** The instance whose value is kept for a comparison; 0 if there is none. */
   private long instance;
 
-  /** The peer that was asked for {@link #instance}; 0 if none was asked yet. */
+  /** The peer that is asked for {@link #instance}; 0 if none is. */
   private int asked;
 
-  private long askedAt;
-
-  /** The number of requests for {@link #instance}. */
-  private int requests;
+  /** Null unless a peer is asked for {@link #instance}. */
+  private @Nullable RetryTimer retry;
 
   LogComparison(long retryNanos, Instances instances, Disagreement disagreement, StepOutput out) {
     this.instances = instances;
@@ -51,10 +51,22 @@ final class LogComparison {
     this.retryNanos = retryNanos;
   }
 
-  /** Keeps the last value for a comparison, unless one is open. Called before the first step. */
-  void open() {
-    if (instance == 0 && instances.pinLast()) {
-      instance = instances.chosenUpTo();
+  /** Called before the first step. Even an idle node then compares its log with that of a peer. */
+  void start(IntStream peers) {
+    keepLast();
+    if (instance != 0) {
+      peers.forEach(this::connected);
+    }
+  }
+
+  /** A connection was made. Requests over the former one may be lost. */
+  void connected(int peer) {
+    forgetRequests(peer);
+    if (!isUncompared(peer)) {
+      uncompared = Ints.concat(uncompared, new int[] {peer});
+    }
+    if (peer == asked) {
+      request(peer, instance);
     }
   }
 
@@ -63,6 +75,91 @@ final class LogComparison {
     close();
     peers.forEach(this::connected);
     compared(sender);
+  }
+
+  private boolean isUncompared(int peer) {
+    return Ints.contains(uncompared, peer);
+  }
+
+  private void compared(int peer) {
+    int[] others = Arrays.stream(uncompared).filter(each -> each != peer).toArray();
+    uncompared = others.length == 0 ? NOBODY : others;
+    forgetRequests(peer);
+    if (peer == asked) {
+      close();
+    }
+  }
+
+  private void forgetRequests(int peer) {
+    if (unanswered != null) {
+      unanswered.setCount(peer, 0);
+      unanswered = unanswered.isEmpty() ? null : unanswered;
+    }
+  }
+
+  private void request(int peer, long first) {
+    out.send(peer, new Learn(first));
+    if (unanswered == null) {
+      unanswered = HashMultiset.create();
+    }
+    unanswered.add(peer);
+    if (unanswered.count(peer) >= MAX_REQUESTS) {
+      compared(peer);
+    }
+  }
+
+  /* Learned values. */
+
+  /** Returns whether an answer of a peer counts only if it repeats the last value of this node. */
+  boolean needsLast(int peer) {
+    return isUncompared(peer)
+        && instances.canCompare(instances.chosenUpTo())
+        && !disagreement.isOpen();
+  }
+
+  /** Asks a peer for the values that this node lacks. */
+  void askForNext(int peer) {
+    long last = instances.chosenUpTo();
+    if (!needsLast(peer)) {
+      out.send(peer, new Learn(last + 1));
+    } else if (peer != asked || instance != last) {
+      request(peer, last);
+    }
+  }
+
+  /**
+   * A peer has sent the values of the instances from {@code first} to {@code last}.
+   *
+   * @param before the {@code chosenUpTo} of this node before these values
+   * @return whether they complete a comparison
+   */
+  boolean learned(int peer, long first, long last, long before) {
+    if (asked != 0 && instance == before && instances.chosenUpTo() > before) {
+      close(); // An answer for the kept value would no longer show that the logs are equal.
+    }
+    boolean hasKept = peer == asked && first <= instance && instance <= last;
+    boolean hasLast = first <= Math.max(1, before) && last >= instances.chosenUpTo();
+    if (!hasKept && !(hasLast && isUncompared(peer))) {
+      return false;
+    }
+    compared(peer);
+    return true;
+  }
+
+  /* Votes, and nodes that lack no value. */
+
+  /** A leader has announced its count. Called before this node takes further values as chosen. */
+  void announced(int leader, long now) {
+    if (leader != asked && (isUncompared(leader) || isUnasked())) {
+      ask(leader, now);
+    }
+  }
+
+  /** A peer has reported its {@code chosenUpTo}. */
+  void heard(int peer, long chosenUpTo, long now) {
+    if (isUnasked() && chosenUpTo >= instance) {
+      ask(peer, now);
+    }
   }
 
   /** Begins a comparison unless one is open. For a node that has no values to ask for. */
@@ -75,119 +172,36 @@ final class LogComparison {
     }
   }
 
-  private void compared(int peer) {
-    int[] others = Arrays.stream(uncompared).filter(each -> each != peer).toArray();
-    uncompared = others.length == 0 ? NOBODY : others;
-  }
-
-  private void close() {
-    instance = 0;
-    asked = 0;
-    requests = 0;
-
-    retry = null;
-  }
-
-  /** A connection was made. */
-  void connected(int peer) {
-    if (!isUncompared(peer)) {
-      uncompared = Arrays.copyOf(uncompared, uncompared.length + 1);
-      uncompared[uncompared.length - 1] = peer;
+  /** This node has counted a new value as leader. No member that it has heard from knew more. */
+  void counted() {
+    if (isUnasked()) {
+      close();
     }
-  }
-
-  private boolean isUncompared(int peer) {
-    for (int each : uncompared) {
-      if (each == peer) {
-        return true;
-      }
-    }
-    return false;
   }
 
   boolean isUnasked() {
     return instance != 0 && asked == 0;
   }
 
-  /** A leader has announced its count. Called before this node takes further values as chosen. */
-  void announced(int leader, long now) {
-    if (isUncompared(leader) || isUnasked()) {
-      ask(leader, now);
+  private void keepLast() {
+    if (instance == 0 && instances.pinLast()) {
+      instance = instances.chosenUpTo();
     }
   }
 
-  /** A peer has reported its {@code chosenUpTo}. */
-  void heard(int peer, long chosenUpTo, long now) {
-    if (isUnasked() && chosenUpTo >= instance) {
-      ask(peer, now);
-    }
-  }
-
-  /**
-   * This node is about to ask a peer for the values that it lacks. They are not asked for alone
-   * while their predecessor is being compared: they could arrive first, and hide the difference.
-   *
-   * @return whether the request for the comparison was sent, and its answer contains these values
-   */
-  boolean precedesLearning(int peer, long now) {
-    boolean isLast = instance != 0 && instance == instances.chosenUpTo();
-    boolean isDue = isUncompared(peer) || isUnasked() || isLast;
-    return isDue && ask(peer, now) && instance == instances.chosenUpTo();
-  }
-
-  private boolean ask(int peer, long now) {
-    open();
-    if (instance == 0 || disagreement.isOpen()) {
-      return false;
-    }
-    compared(peer);
-    // One announcement can be the reason for a comparison, and for the request of later values.
-    if (asked != peer || askedAt != now) {
+  private void ask(int peer, long now) {
+    keepLast();
+    if (instance != 0 && !disagreement.isOpen()) {
       asked = peer;
-      askedAt = now;
       retry = RetryTimer.started(retryNanos, out, () -> IntStream.of(asked), now);
-      request();
-    }
-    return true;
-  }
-
-  private void request() {
-    out.send(asked, new Learn(instance));
-    if (++requests >= MAX_REQUESTS) {
-      close();
+      request(peer, instance);
     }
   }
 
-  /**
-   * Returns whether values of a peer must wait, because their predecessor is being compared with
-   * that peer. They answer an earlier request: a heartbeat can arrive before the connection is
-   * complete.
-   */
-  boolean holdsBack(int peer, long first) {
-    return peer == asked && first > instance && instance == instances.chosenUpTo();
-  }
-
-  /**
-   * A peer has sent the values of the instances from {@code first} to {@code last}.
-   *
-   * @return whether this ends the open comparison
-   */
-  boolean learned(int peer, long first, long last) {
-    if (first == 1 && last == instances.chosenUpTo()) {
-      compared(peer); // The whole log is that of the peer.
-    }
-    boolean ends = peer == asked && first <= instance && instance <= last;
-    if (ends) {
-      close();
-    }
-    return ends;
-  }
-
-  /** This node has counted a new value as leader. No member that it has heard from knew more. */
-  void counted() {
-    if (isUnasked()) {
-      close();
-    }
+  private void close() {
+    instance = 0;
+    asked = 0;
+    retry = null;
   }
 
   long deadline() {
@@ -196,7 +210,7 @@ final class LogComparison {
 
   void due(long now) {
     if (retry != null && retry.due(now) && !retry.isAnswerComing(asked) && retry.mayRepeat(asked)) {
-      request();
+      request(asked, instance);
     }
   }
 }

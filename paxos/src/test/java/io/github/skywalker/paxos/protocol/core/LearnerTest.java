@@ -284,6 +284,46 @@ class LearnerTest {
     assertEquals(List.of(), said());
   }
 
+  /** Rule V1. Nodes 2 and 4 have different values at instance 2. */
+  @Test
+  void theAnswerOfOnePeerDoesNotEndTheComparisonWithAnother() {
+    learned(4, 1, List.of(value("one")), 1);
+    learner.connected(2, now);
+    learner.heard(2, 3, now);
+    learner.heard(4, 2, now);
+    assertEquals(List.of(asks(2, 1)), said().stream().filter(it -> it.startsWith("to")).toList());
+    now = learner.deadline();
+    learner.due(now);
+    out.take();
+
+    learned(4, 1, List.of(value("one"), value("two")), 2);
+    learned(2, 1, List.of(value("one")), 3);
+    learned(2, 3, List.of(value("three")), 3);
+
+    assertEquals(2, instances.chosenUpTo());
+    assertTrue(said().contains(asks(2, 2)));
+    learned(2, 2, List.of(value("other"), value("three")), 3);
+    assertTrue(disagreement.isOpen());
+  }
+
+  @Test
+  void aPeerThatNeverSendsTheLastValueIsAskedForTheNextOne() {
+    learned(4, 1, List.of(value("one")), 1);
+    out.take();
+    learner.connected(2, now);
+    learner.heard(2, 2, now);
+    List<String> asked = new ArrayList<>(said());
+    while (asked.size() < 7) {
+      now = learner.deadline();
+      learner.due(now);
+      asked.addAll(said());
+    }
+    learned(2, 2, List.of(value("two")), 2);
+
+    assertEquals(List.of(asks(2, 1), asks(2, 2)), asked.subList(5, 7));
+    assertEquals(2, instances.chosenUpTo());
+  }
+
   @Test
   void aDifferentValueThanTheOwnVoteIsNoDisagreement() {
     instances.accept(3, ballot(4), value("mine"));
