@@ -1,11 +1,10 @@
 package io.github.skywalker.paxos.protocol.core;
 
-import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Multiset;
-import com.google.common.primitives.Ints;
 import io.github.skywalker.paxos.protocol.core.Message.Learn;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +31,8 @@ final class LogComparison {
   /** An array saves memory in thousands of idle groups. */
   private int[] uncompared = NOBODY;
 
-  /** A peer for each request that it has not answered; null if there is none. */
-  private @Nullable Multiset<Integer> unanswered;
+  /** The number of unanswered requests to each peer; null if there is none. */
+  private @Nullable Map<Integer, Integer> unanswered;
 
   /** The instance whose value is kept for a comparison; 0 if there is none. */
   private long instance;
@@ -63,7 +62,8 @@ final class LogComparison {
   void connected(int peer) {
     forgetRequests(peer);
     if (!isUncompared(peer)) {
-      uncompared = Ints.concat(uncompared, new int[] {peer});
+      uncompared = Arrays.copyOf(uncompared, uncompared.length + 1);
+      uncompared[uncompared.length - 1] = peer;
     }
     if (peer == asked) {
       request(peer, instance);
@@ -78,7 +78,12 @@ final class LogComparison {
   }
 
   private boolean isUncompared(int peer) {
-    return Ints.contains(uncompared, peer);
+    for (int each : uncompared) {
+      if (each == peer) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void compared(int peer) {
@@ -92,7 +97,7 @@ final class LogComparison {
 
   private void forgetRequests(int peer) {
     if (unanswered != null) {
-      unanswered.setCount(peer, 0);
+      unanswered.remove(peer);
       unanswered = unanswered.isEmpty() ? null : unanswered;
     }
   }
@@ -100,10 +105,9 @@ final class LogComparison {
   private void request(int peer, long first) {
     out.send(peer, new Learn(first));
     if (unanswered == null) {
-      unanswered = HashMultiset.create();
+      unanswered = new TreeMap<>();
     }
-    unanswered.add(peer);
-    if (unanswered.count(peer) >= MAX_REQUESTS) {
+    if (unanswered.merge(peer, 1, Integer::sum) >= MAX_REQUESTS) {
       compared(peer);
     }
   }
