@@ -90,9 +90,6 @@ final class LogComparison {
     int[] others = Arrays.stream(uncompared).filter(each -> each != peer).toArray();
     uncompared = others.length == 0 ? NOBODY : others;
     forgetRequests(peer);
-    if (peer == asked) {
-      close();
-    }
   }
 
   private void forgetRequests(int peer) {
@@ -109,6 +106,9 @@ final class LogComparison {
     }
     if (unanswered.merge(peer, 1, Integer::sum) >= MAX_REQUESTS) {
       compared(peer);
+      if (peer == asked) {
+        close();
+      }
     }
   }
 
@@ -138,11 +138,12 @@ final class LogComparison {
    * @return whether they complete a comparison
    */
   boolean learned(int peer, long first, long last, long before) {
-    if (asked != 0 && instance == before && instances.chosenUpTo() > before) {
-      close(); // An answer for the kept value would no longer show that the logs are equal.
-    }
     boolean hasKept = peer == asked && first <= instance && instance <= last;
     boolean hasLast = first <= Math.max(1, before) && last >= instances.chosenUpTo();
+    // After learned values, an answer for the kept one would not show that the logs are equal.
+    if (hasKept || (asked != 0 && instance == before && instances.chosenUpTo() > before)) {
+      close();
+    }
     if (!hasKept && !(hasLast && isUncompared(peer))) {
       return false;
     }

@@ -306,6 +306,24 @@ class LearnerTest {
     assertTrue(disagreement.isOpen());
   }
 
+  /** Rule V1. The value of a vote is that of the leader, and so shows no difference. */
+  @Test
+  void aLeaderIsAskedForTheValueBeforeItsVotesUntilItSendsThatValue() {
+    learned(4, 1, List.of(value("one")), 1);
+    learner.connected(2, now);
+    instances.accept(2, ballot(4), value("two"));
+    learner.announced(2, ballot(4), 3, now);
+    learned(2, 2, List.of(value("two"), value("three")), 3);
+    out.take();
+
+    now += RETRY;
+    learner.due(now);
+
+    assertEquals(List.of(asks(2, 1)), said());
+    learned(2, 1, List.of(value("other")), 3);
+    assertTrue(disagreement.isOpen());
+  }
+
   @Test
   void aPeerThatNeverSendsTheLastValueIsAskedForTheNextOne() {
     learned(4, 1, List.of(value("one")), 1);
