@@ -30,6 +30,12 @@ final class HeldRequests {
    */
   static final GroupKey CALLBACKS = GroupKey.of(0);
 
+  /**
+   * A scan of the queue waits this long for each proposal in it. The lookups that end meanwhile
+   * share that scan, so scans take a bounded share of the loop's time, also with many names.
+   */
+  private static final long SCAN_DELAY_NANOS = 1_000;
+
   private static final class Held {
     final Proposal proposal;
 
@@ -59,12 +65,13 @@ final class HeldRequests {
   /** The ids in the queue that had no name in the copy of the catalog. */
   private final Set<GroupKey> queuedIds = new HashSet<>();
 
-  /** Completed by the callbacks when proposals have left the queue. */
+  /** Completed by the callbacks after the next scan of the queue. */
   private CompletableFuture<Void> advanced = new CompletableFuture<>();
 
   /** Becomes true only after the last proposals were passed on. Read without the lock. */
   private volatile boolean isQueueEmpty = true;
 
+  private boolean isScanPlanned;
   private @Nullable String closed;
 
   HeldRequests(
@@ -207,9 +214,17 @@ final class HeldRequests {
     loop.execute(() -> {
       synchronized (this) {
         endOfLookup.run();
-        advance();
+        if (!isScanPlanned && !queue.isEmpty()) {
+          isScanPlanned = true;
+          loop.at(clock.nanos() + queue.size() * SCAN_DELAY_NANOS, this::scan);
+        }
       }
     });
+  }
+
+  private synchronized void scan() {
+    isScanPlanned = false;
+    advance();
   }
 
   /** Lets each proposal leave that needs no number and follows no proposal that stays. */

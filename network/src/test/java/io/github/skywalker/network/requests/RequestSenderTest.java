@@ -15,6 +15,7 @@ import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Member;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -42,6 +43,7 @@ final class RequestSenderTest {
   private boolean dropsLookups;
   private int proposed;
   private int lookups;
+  private int searchesForIds;
 
   private final class Copy implements KnownGroups {
     @Override
@@ -56,6 +58,7 @@ final class RequestSenderTest {
 
     @Override
     public String nameOf(int id) {
+      searchesForIds++;
       return knows(id) ? BY_NAME.name() : null;
     }
 
@@ -197,6 +200,33 @@ final class RequestSenderTest {
     assertEquals(List.of("1 OK", "2 OK", "3 OK", "4 OK"), results);
     propose(BY_ID, BY_ID, BY_ID, BY_ID);
     assertEquals(8, executed.size(), "all places are free again");
+  }
+
+  @Test
+  void manyLookupsThatEndWithinAShortTimeShareTheScansOfTheQueue() {
+    int names = 1000;
+    RequestRouter<String> wide =
+        new RequestRouter<>(
+            loop, loop, new Replica(), loop, new RequestRouter.Limits(4 * names, 1 << 20), 1);
+    RequestSender ofMany = new RequestSender(new Copy(), _ -> wide, loop, loop, _ -> {});
+    isSilent = true;
+    for (int i = 0; i < 2 * names; i++) {
+      ofMany.proposeByKey(
+          "s" + i % names,
+          0,
+          new byte[1],
+          ProposeOptions.DEFAULT,
+          ofSeconds(1),
+          result -> results.add(result.status().name()));
+      loop.advance(Duration.ofNanos(10_000));
+    }
+    // Each scan looks up the name of this id.
+    ofMany.propose(BY_ID, new byte[1], ProposeOptions.DEFAULT, ofSeconds(9), _ -> {});
+
+    loop.advance(ofMillis(1_050));
+
+    assertEquals(Collections.nCopies(2 * names, "CANCELLED"), results);
+    assertTrue(searchesForIds < names / 2, searchesForIds + " searches");
   }
 
   @Test
