@@ -335,7 +335,7 @@ public final class Operations {
             .takes(SHARDS_NAME, TYPE, COUNT, REPLICAS),
         define("split-shards", "Doubles the number of shards while they serve.")
             .changesCatalog(CatalogEffects::splitShards)
-            .says("\"{name}\" has {serving} of {count} shards.")
+            .says("{serving} of {count} shards of \"{name}\" serve.")
             .onFullNodes()
             .takes(SHARDS_NAME, Parameter.ANY_COUNT),
         define("delete-group", "Deletes a managed group with all its data.")

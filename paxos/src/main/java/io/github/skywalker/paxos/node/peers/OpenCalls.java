@@ -38,6 +38,7 @@ public final class OpenCalls {
   }
 
   private static void fail(CompletableFuture<?> call) {
-    call.completeExceptionally(new NodeException(Status.UNAVAILABLE, "the node was closed"));
+    call.completeExceptionally(
+        new NodeException(Status.UNAVAILABLE, "the calling node has closed its connections"));
   }
 }

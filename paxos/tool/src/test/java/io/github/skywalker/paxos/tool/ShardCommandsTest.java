@@ -272,10 +272,11 @@ class ShardCommandsTest {
     ServiceShards notes = Notes.SERVICE.on(cluster.node(0).shards("notes"));
     assertEquals(1, notes.call(new Note("acme")).join());
 
-    expect(0, "split-shards notes", "\"notes\" has 2 of 2 shards.");
-    assertTrue(printed.toString().startsWith("\"notes\" has 1 of 2 shards."), printed::toString);
-    expect(0, "split-shards notes 8", "has 8 of 8 shards.");
-    expect(0, "split-shards notes 8", "has 8 of 8 shards.");
+    expect(0, "split-shards notes", "2 of 2 shards of \"notes\" serve.");
+    assertTrue(
+        printed.toString().startsWith("1 of 2 shards of \"notes\" serve."), printed::toString);
+    expect(0, "split-shards notes 8", "8 of 8 shards of \"notes\" serve.");
+    expect(0, "split-shards notes 8", "8 of 8 shards of \"notes\" serve.");
     expect(1, "split-shards notes 12", "8 cannot become 12");
     expect(1, "split-shards unknown", "no shards with the name");
 
