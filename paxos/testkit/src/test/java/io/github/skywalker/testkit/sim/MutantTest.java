@@ -12,9 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +44,6 @@ class MutantTest {
   private static final int TRIALS = 5;
   private static final int MAX_SEEDS = 600;
   private static final int MAX_MEDIAN_SEEDS = 200;
-  private static final Queue<String> REPORT = new ConcurrentLinkedQueue<>();
 
   /**
    * The result of a search.
@@ -57,11 +53,6 @@ class MutantTest {
    * @param failure the error that was found; null if none was
    */
   private record Found(int seeds, Seed seed, String failure) {}
-
-  @AfterAll
-  static void report() {
-    REPORT.forEach(System.out::println);
-  }
 
   /** Variants without known seeds run only with {@code -Dmutants=full}. */
   static List<Mutant> mutants() throws IOException {
@@ -101,12 +92,15 @@ class MutantTest {
     }
     // Seeds of a scenario take little time, so more of them are tried before the build fails.
     int most = mutant.scenario().isSwarm() ? MAX_MEDIAN_SEEDS : MAX_SEEDS;
+    System.out.println(
+        "  " + mutant + ": its seeds are outdated; trying up to " + most + " others");
     Found found = find(mutant, loader, 1, most);
     if (found.failure == null) {
       fail("not found by " + mutant.seeds() + ", nor by the first " + most + " seeds");
     }
     assertPassesWithoutVariant(found.seed);
-    REPORT.add("  " + mutant + ": found by seed " + found.seed + ", not by " + mutant.seeds());
+    System.out.println(
+        "  " + mutant + ": found by seed " + found.seed + ", not by " + mutant.seeds());
     if (NOTED) {
       Mutants.replaceSeeds(mutant, found.seed);
     }
@@ -130,7 +124,7 @@ class MutantTest {
     }
     needed.sort(null);
     int median = needed.get(TRIALS / 2);
-    REPORT.add(
+    System.out.println(
         String.format(
             Locale.ROOT,
             "  %3d  %-60s %s, seeds %s: %.100s",
