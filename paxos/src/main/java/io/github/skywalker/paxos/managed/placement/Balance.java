@@ -30,7 +30,16 @@ final class Balance {
   /** Smaller groups are not moved for the shares: that would only make the numbers uneven. */
   private static final double LEAST_SHARE = 1e-5;
 
-  private record Route(Spot from, Spot to) {}
+  /** The least difference between two numbers of replicas that a move makes smaller. */
+  private static final int LEAST_SURPLUS = 2;
+
+  private record Route(Spot from, Spot to) {
+
+    /** Returns the least difference of the numbers, whichever of the other moves are cancelled. */
+    int certainSurplus() {
+      return (from.load - from.arriving) - (to.held + to.arriving);
+    }
+  }
 
   private final Collection<Spot> spots;
   private final List<Spot> targets;
@@ -60,7 +69,7 @@ final class Balance {
     List<Spot> measured = targets.stream().filter(spot -> spot.disk.hasCapacity()).toList();
     if (!even(measured, spot -> spot.disk.share(), LEAST_GAIN, this::bestForShares)) {
       // Only afterwards, because further moves for the shares could undo these.
-      even(targets, spot -> spot.load, 2, this::bestForNumbers);
+      even(targets, spot -> spot.load, LEAST_SURPLUS, this::bestForNumbers);
     }
   }
 
@@ -152,6 +161,9 @@ final class Balance {
 
   /** Returns the smallest group whose move leaves the shares at least as even. */
   private Optional<Spread> bestForNumbers(Route route) {
+    if (route.certainSurplus() < LEAST_SURPLUS) {
+      return Optional.empty();
+    }
     return route.from.movable.stream()
         .filter(spread ->
             route.to.disk.costOf(spread.size()) <= route.from.disk.savingOf(spread.size()))

@@ -284,6 +284,7 @@ public final class Placement {
     }
     if (to != null) {
       to.load += weight(spread);
+      to.arriving += weight(spread);
       to.moves += moves;
       to.disk.receive(spread.size());
     }

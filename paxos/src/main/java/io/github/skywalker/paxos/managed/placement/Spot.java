@@ -16,6 +16,9 @@ final class Spot {
   /** The number of groups other than the catalog in which the node is a member now. */
   int held;
 
+  /** The part of {@link #load} that moves have yet to bring. */
+  int arriving;
+
   /** The groups on this node that need no repair, and whose other members all vote. */
   final Set<Spread> movable = new LinkedHashSet<>();
 

@@ -406,4 +406,21 @@ final class BalanceTest {
       assertTrue(round < 10 || moves == 0, "groups move back and forth");
     }
   }
+
+  @Test
+  void aMoveForTheNumbersWaitsForTheEndOfTheMoveThatMakesThemUneven() {
+    addNodes("aa", 100);
+    addGroups(1, 20, 1);
+    addGroups(3, 6, 1);
+    addGroups(4, 0, 2);
+    measure();
+    List<CatalogMove> forShares = plan();
+    assertEquals(List.of(1), forShares.stream().map(CatalogMove::getGroup).toList());
+    state.put(state.group(1).toBuilder().setMove(forShares.getFirst()).build());
+
+    assertEquals(List.of(), plan());
+
+    end(forShares.getFirst());
+    assertEquals(List.of(2), plan().stream().map(CatalogMove::getFrom).toList());
+  }
 }
