@@ -19,8 +19,9 @@ import java.util.stream.Stream;
  *   <li>One of its groups has no master. Or one of its {@link ManagedOptions#requiredGroups} does
  *       not exist or has no majority.
  *   <li>It is new, and has not taken over the replicas of nodes that will not return. It also waits
- *       while moves are paused, or a dispute can be decided: an ephemeral node always, and another
- *       one for groups that lack a member. A group without a majority holds no node up.
+ *       while moves are paused, or a dispute can be decided: an ephemeral node unless its own state
+ *       can be named, and another one for groups that lack a member. A group without a majority
+ *       holds no node up.
  *   <li>It is new and ephemeral, and has not executed one group of each type.
  *   <li>The types of its release do not fit a group, or it still reads the rows with them.
  *   <li>A replica has stopped or cannot be opened, while the group works on another member. After a

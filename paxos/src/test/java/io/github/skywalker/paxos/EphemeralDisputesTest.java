@@ -126,6 +126,24 @@ final class EphemeralDisputesTest {
     startAndAwait(4);
   }
 
+  /** The dispute allows no trial, and the rollout would go on to close the states that run. */
+  @Test
+  void aNewMemberThatWaitsAtAnOldCommandIsUnreadyWhileOtherStatesCanBeNamed() throws IOException {
+    lab.write("bad", 1);
+    lab.throwing.add(3);
+    Node added = start(3);
+    lab.await(3, State.WAITING);
+    lab.cluster.stop(2);
+    assertMembers(0, 1, 3);
+
+    beginDispute(0);
+
+    Wait.slowly(10, "an unready node").throughout(() -> !added.health().isReady());
+    awaitHealth(added, "are in dispute, so the next node");
+    assertEquals(Status.OK, lab.resolve(1, 1).status());
+    assertEquals(11, lab.read(1));
+  }
+
   @Test
   void theRefusalOfAReplicaWithoutAStateListsThoseThatCanBeNamed() throws IOException {
     lab.write("x", 100);

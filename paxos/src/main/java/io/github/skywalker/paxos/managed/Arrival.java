@@ -221,7 +221,9 @@ final class Arrival {
     CatalogNode self = view.catalog().node(view.self());
     Takeover takeover = Takeover.NONE;
     if (row.getMembersList().contains(view.self())) {
-      if (hasMissedItsEntry(row) || isAboutToShrink(row, facts)) {
+      if (hasMissedItsEntry(row)
+          || isAboutToShrink(row, facts)
+          || (isEphemeral && Takeover.awaitsDecision(facts, view.self()))) {
         takeover = Takeover.awaiting(facts);
       }
     } else if (self != null && Placement.Site.stays(self)) {

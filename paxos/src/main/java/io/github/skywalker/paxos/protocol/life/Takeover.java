@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.protocol.life;
 
+import java.util.List;
+
 /** Whether a new node waits for a group. Rules J9, J13, J16. */
 public enum Takeover {
   NONE,
@@ -26,6 +28,12 @@ public enum Takeover {
         || !isEphemeral
         || group.has(ReplicaFacts::canBeNamed)
         || !group.has(each -> each.copy().condition().isInDispute());
+  }
+
+  /** Returns whether a new ephemeral member waits, because only other states can be named. */
+  public static boolean awaitsDecision(GroupFacts group, int member) {
+    List<Integer> candidates = group.nodes(ReplicaFacts::canBeNamed);
+    return !candidates.isEmpty() && !candidates.contains(member);
   }
 
   /** Judges a group that has enough members, for a new node that is none of them. */
