@@ -102,17 +102,17 @@ final class DirectVotes {
   }
 
   /** Another node has sent its votes. */
-  void received(int from, Voted votes) {
+  void received(int from, Voted votes, long now) {
     Tally present = follows(votes.ballot()) ? tally() : null;
     int voter = present == null ? -1 : Arrays.binarySearch(present.voters.nodes(), from);
     if (present != null && voter >= 0) {
       present.votedUpTo[voter] = Math.max(present.votedUpTo[voter], votes.upTo());
-      learner.voted(ballot, present.count());
+      learner.voted(ballot, present.count(), now);
     }
   }
 
   /** More writes of this node are synced, so its own votes may count now. Rule D3. */
-  void synced() {
+  void synced(long now) {
     Tally present = tally;
     if (present == null || present.unsynced.isEmpty()) {
       return;
@@ -120,7 +120,7 @@ final class DirectVotes {
     while (!present.unsynced.isEmpty() && out.isDurable(present.unsynced.element().serial)) {
       present.ownUpTo = present.unsynced.remove().upTo;
     }
-    learner.voted(ballot, present.count());
+    learner.voted(ballot, present.count(), now);
   }
 
   /** Whether votes in a ballot count. A higher ballot replaces the present one. */

@@ -112,13 +112,13 @@ final class Learner {
   }
 
   /** This node has counted the votes of another node's ballot up to an instance. Rule A11. */
-  void voted(Ballot ballot, long upTo) {
+  void voted(Ballot ballot, long upTo, long now) {
     int leader = ballot.node();
     if (upTo > 0
         && !disagreement.contradicts(leader, ballot, upTo)
         && !disagreement.isOutvoted(leader)) {
       raiseCount(ballot, upTo);
-      take();
+      take(now);
     }
   }
 
@@ -133,9 +133,9 @@ final class Learner {
 
   /**
    * Takes the instances of the newest announcement as chosen, as long as this node has accepted
-   * them in exactly that ballot. Rule A5.
+   * them in exactly that ballot. Rules A5, V1.
    */
-  private void take() {
+  private void take(long now) {
     if (state.isFoundingUnknown()) {
       return; // A founder may vote without knowing it, and learns the founders first. Rule W5.
     }
@@ -146,6 +146,7 @@ final class Learner {
       if (slot == null || !announced.equals(slot.accepted)) {
         return;
       }
+      comparison.announced(announced.node(), now); // The last value may be from another source.
       choose(next, slot.value);
     }
   }
@@ -158,7 +159,7 @@ final class Learner {
     }
     note(from, chosenUpTo);
     comparison.heard(from, chosenUpTo, now);
-    take();
+    take(now);
     askIfLacking(now);
   }
 
@@ -322,7 +323,7 @@ final class Learner {
       }
       instance++;
     }
-    take();
+    take(now);
     askIfLacking(now);
   }
 
@@ -348,10 +349,7 @@ final class Learner {
   void covered(int sender, long now) {
     comparison.covered(sender, chosenAt.keySet());
     asking = null;
-    if (instances.top() > instances.chosenUpTo()) {
-      comparison.announced(announced.node(), now); // Its count may lead beyond the checkpoint.
-    }
-    take();
+    take(now);
     askIfLacking(now);
     if (lack() == 0) {
       comparison.askPeerAtSameInstance(chosenAt, now);
@@ -366,7 +364,7 @@ final class Learner {
     Map<Integer, Long> others = new TreeMap<>(chosenAt);
     others.keySet().removeIf(disagreement::isOutvoted);
     chosenAt = PeerProgress.of(others);
-    take();
+    take(now);
     askIfLacking(now);
   }
 

@@ -153,7 +153,7 @@ final class LogComparison {
 
   /* Votes, and nodes that lack no value. */
 
-  /** A leader has announced its count. Called before this node takes further values as chosen. */
+  /** A leader has announced its count. Also called before this node takes each of its votes. */
   void announced(int leader, long now) {
     if (leader != asked && (isUncompared(leader) || isUnasked())) {
       ask(leader, now);

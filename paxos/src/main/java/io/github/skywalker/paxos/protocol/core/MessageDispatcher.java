@@ -283,7 +283,7 @@ final class MessageDispatcher {
 
   private void voted(int from, Message.Voted votes) {
     if (isPlausible(votes.ballot()) && isPlausible(votes.upTo())) {
-      directVotes.received(from, votes);
+      directVotes.received(from, votes, now);
     }
   }
 

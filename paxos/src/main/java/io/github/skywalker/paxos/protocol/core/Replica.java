@@ -638,7 +638,7 @@ public final class Replica {
     out.synced(serial);
     if (haltReason == null) {
       proposer.synced(now);
-      directVotes.synced();
+      directVotes.synced(now);
     }
   }
 

@@ -453,6 +453,25 @@ class LearnerTest {
     assertTrue(disagreement.isOpen());
   }
 
+  /** Rule V1. The value for which the leader was asked first is equal in both logs. */
+  @Test
+  void learnedValuesAreComparedWithTheLeaderWhoseAnnouncementPassesThem() {
+    int leader = 2;
+    Ballot leading = new Ballot(0, 4, leader, 1);
+    learned(3, 1, values(1), 1);
+    learner.connected(leader, now);
+    instances.accept(4, leading, value("four"));
+    learner.announced(leader, leading, 4, now);
+    assertTrue(said().contains(asks(leader, 1)));
+
+    learned(3, 2, values(3).subList(1, 3), 3);
+    assertEquals(4, instances.chosenUpTo());
+    assertTrue(said().contains(asks(leader, 3)));
+
+    learned(leader, 3, List.of(value("another"), value("four")), 4);
+    assertTrue(disagreement.isOpen());
+  }
+
   /** Rule V1. This node may lead next, and then asks for no value. */
   @Test
   void aCheckpointAfterWhichNothingIsMissingIsComparedWithAnotherPeer() {
