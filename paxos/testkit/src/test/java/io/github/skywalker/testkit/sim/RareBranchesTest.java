@@ -35,7 +35,7 @@ class RareBranchesTest {
   private static List<Scenario> scenariosOf(String mark) {
     return switch (mark.charAt(0)) {
       case 'A', 'M', 'P' -> List.of(Scenario.SWARM, Scenario.BALLOTS, Scenario.MANAGED);
-      case 'E' -> List.of(Scenario.SWARM, Scenario.MIXED);
+      case 'E' -> List.of(Scenario.SWARM, Scenario.CHECKPOINTS);
       case 'K' -> List.of(Scenario.RELEASES, Scenario.MIXED);
       case 'C' -> List.of(Scenario.CHECKPOINTS);
       case 'D' -> List.of(Scenario.MANAGED);
