@@ -20,6 +20,7 @@ import io.github.skywalker.api.StreamCheckpoint;
 import io.github.skywalker.client.VirtualClient;
 import io.github.skywalker.paxos.controllers.disk.LogWatch;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
+import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.storage.Journal;
 import io.github.skywalker.storage.LogRecord;
@@ -28,6 +29,7 @@ import io.github.skywalker.util.LogLines;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -165,6 +167,20 @@ final class DamagedLogTest {
     assertWarns("Replace the node");
     assertEquals(
         GroupReport.Phase.LEARNING, LocalReplica.of(cluster.node(victim), idle).report().phase());
+  }
+
+  @Test
+  void aNodeThatHasLostTheCreationOfItsGroupsIsReadyOnlyWhenItKnowsThemAgain() throws IOException {
+    List.of(0, 1, 2).forEach(cluster::stop);
+    var _ = DiskFaultTest.flip(cluster.dataDirectory(victim).resolve("log"), bytes("idle"));
+
+    Node node = cluster.start(victim);
+    VirtualBed.pass(Duration.ofSeconds(30));
+    assertFalse(node.health().isReady(), node.health()::toString);
+
+    cluster.start(1 - victim);
+    cluster.start(2);
+    Wait.seconds(60).until(() -> node.health().isReady() && node.groups().contains(idle));
   }
 
   private void assertWarns(String remedy) {

@@ -59,9 +59,14 @@ record DamagedLogReader(List<SegmentScan.Run> runs, List<RecentGroups.Range> gap
         content,
         batch,
         (code, group, instance, offset, length) -> {
-          if (group == of && (code == BatchFormat.STATE || code == BatchFormat.VALUE)) {
-            LogRecord.Kind kind =
-                code == BatchFormat.STATE ? LogRecord.Kind.STATE : LogRecord.Kind.VALUE;
+          LogRecord.Kind kind =
+              switch (code) {
+                case BatchFormat.STATE -> LogRecord.Kind.STATE;
+                case BatchFormat.VALUE -> LogRecord.Kind.VALUE;
+                case BatchFormat.DROP -> LogRecord.Kind.DROP;
+                default -> null;
+              };
+          if (group == of && kind != null) {
             visitor.record(
                 new LogRecord(
                     group,

@@ -230,10 +230,10 @@ public interface LogStore extends Closeable {
   long recoveredBatch();
 
   /**
-   * Reads the remaining records of a group that {@link #damage} names. The visitor gets the states
-   * and values in the order of the log at the time when it was opened. Between them, it learns
-   * where batches with records of the group are lost. A record that was copied appears at the
-   * position of the copy.
+   * Reads the remaining records of a group that {@link #damage} names. The visitor gets the states,
+   * values and {@code DROP} records in the order of the log at the time when it was opened. Between
+   * them, it learns where batches with records of the group are lost. A record that was copied
+   * appears at the position of the copy.
    *
    * @throws DamagedException if a record can no longer be read that was readable when the log was
    *     opened

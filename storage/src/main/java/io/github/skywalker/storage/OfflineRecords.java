@@ -22,6 +22,11 @@ public record OfflineRecords(JournalIndex index, LogRecovery recovery) {
     return recovery.damage;
   }
 
+  /** Like {@link LogStore#readDamagedGroup}. */
+  public void readDamagedGroup(int group, LogStore.DamagedGroupVisitor visitor) throws IOException {
+    recovery.damagedLog().read(group, visitor);
+  }
+
   public long newestBatch() {
     return recovery.nextBatch - 1;
   }

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.backup;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.paxos.group.copy.SurvivingNode;
+import io.github.skywalker.paxos.group.log.LostRecords;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
 import io.github.skywalker.storage.node.PeerRecord;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds surviving nodes that have executed different values. That happens after a data directory
@@ -93,6 +95,9 @@ final class SurvivorConflicts {
     /** The last instance whose record in the log is an executed value. */
     private final long loggedUpTo;
 
+    /** Null if the log is intact. In a damaged one, a lost record may have replaced a vote. */
+    private final @Nullable LostRecords losses;
+
     /** The checksums of the last values of the checkpoints, by instance. */
     private final NavigableMap<Long, Integer> marks;
 
@@ -103,10 +108,11 @@ final class SurvivorConflicts {
       this.founding = state == null ? LogRecordCodec.NO_FOUNDERS : state.founding();
       this.marks = node.lastValues(group);
       long cleaned = node.records().cleanedUpTo(group);
-      // In a damaged log, a lost record may have replaced a vote.
+      this.losses =
+          node.records().damage().containsKey(group) ? LostRecords.of(node.records(), group) : null;
       this.loggedUpTo =
-          node.records().damage().containsKey(group)
-              ? 0
+          losses != null
+              ? losses.hint()
               : Math.max(node.hint(group, cleaned), node.disagreementInstance(group));
       this.first = marks.isEmpty() ? cleaned + 1 : Math.min(cleaned + 1, marks.firstKey());
       this.executedUpTo = marks.isEmpty() ? loggedUpTo : Math.max(loggedUpTo, marks.lastKey());
@@ -117,7 +123,9 @@ final class SurvivorConflicts {
       if (mark != null) {
         return OptionalInt.of(mark);
       }
-      LogRecordCodec.Held held = instance > loggedUpTo ? null : node.value(group, instance);
+      boolean isExecuted =
+          instance <= loggedUpTo && (losses == null || !losses.isDoubtful(instance));
+      LogRecordCodec.Held held = isExecuted ? node.value(group, instance) : null;
       return held == null ? OptionalInt.empty() : OptionalInt.of(held.value().checksum());
     }
 

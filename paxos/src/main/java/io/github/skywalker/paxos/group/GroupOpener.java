@@ -75,7 +75,7 @@ public final class GroupOpener {
   private final BiConsumer<Group, HeartbeatState.News> onNews;
   private @Nullable GroupCheckpoints listed;
 
-  /** The records that a damaged log has lost, if they can be learned again; else null. */
+  /** The records that a damaged log has lost; null if it is intact, or its rest is unusable. */
   private @Nullable LostRecords losses;
 
   /** Creates an opener whose group calls {@code onNews} when the next heartbeat must report it. */
@@ -156,7 +156,7 @@ public final class GroupOpener {
     // Without the founding membership, the remaining values cannot be executed.
     losses = lost == null || founding.members().isEmpty() ? null : findLosses();
     Ballot stored = state == null ? Ballot.ZERO : state.promised();
-    Ballot promised = losses == null ? stored : losses.promised();
+    Ballot promised = losses != null && losses.canBeLearned() ? losses.promised() : stored;
     Replica replica =
         new Replica(
             options(originBoot == 0 ? storage.boot() : originBoot),
@@ -276,11 +276,10 @@ public final class GroupOpener {
     return store.spareBytes() - node.diskReserveBytes() < store.usedBytes();
   }
 
-  /** Returns the lost records of a damaged group; null if it may have lost votes for good. */
+  /** Returns the lost records of a damaged group; null if the remaining ones cannot be read. */
   private @Nullable LostRecords findLosses() throws IOException {
     try {
-      LostRecords found = LostRecords.of(store, group.id());
-      return found.canBeLearned() ? found : null;
+      return LostRecords.of(store, group.id());
     } catch (DamagedException unreadable) {
       return null; // The group then only learns, because of the damage that was found first.
     }
@@ -340,7 +339,8 @@ public final class GroupOpener {
             (done, all) -> log.info("Group {}: replayed {} of {} instances", label(), done, all));
     String found = store.damageOf(group.id());
     String damage = losses == null ? found : null;
-    long hint = 0; // Stays 0 for a damaged log, whose newest records may be lost.
+    boolean mayLackVotes = losses != null && !losses.canBeLearned();
+    long hint = 0; // Stays 0 if the remaining records of a damaged log cannot be used.
     try {
       if (losses != null) {
         hint = losses.hint();
@@ -357,8 +357,10 @@ public final class GroupOpener {
     String fault = kept == null ? null : restore(kept, hint, replica, opened);
     try {
       if (fault == null && damage == null) {
-        fault = replay(hint, last, replica, opened, progress);
+        // Learned values must continue the chosen ones, and must not replace them. Rules X1, V1.
+        fault = replay(hint, mayLackVotes ? hint : last, replica, opened, progress);
       }
+      damage = mayLackVotes ? found : damage;
       if (fault == null && found == null && damage == null && !replica.onlyLearns()) {
         noteApplied(applied, last, replica);
       }

@@ -187,7 +187,10 @@ final class ManagementLoop {
       if (phase == Phase.REPLAYING) {
         catchUp(catalog);
       }
-      if (phase != Phase.CATCHING_UP && parts.replicas.check(now) && isRegistered) {
+      if (phase != Phase.CATCHING_UP
+          && parts.replicas.check(now)
+          && isRegistered
+          && !hasLostOwnGroup()) {
         phase = Phase.STARTED;
         size.check(() -> view.catalog().nodes().count());
       }
@@ -199,6 +202,13 @@ final class ManagementLoop {
       parts.feedRequests.watches.checkAdditions();
       parts.planner.check(parts.outages.check(now), now);
     }
+  }
+
+  /** Whether the starting node holds a group whose creation its damaged log has lost. Rule X1. */
+  private boolean hasLostOwnGroup() {
+    return phase != Phase.STARTED
+        && view.resources().storage().log().damageOf(Catalog.GROUP) != null
+        && !parts.groups.present().tailSet(view.catalog().nextGroup()).isEmpty();
   }
 
   private void configureCatalog(GroupOptions.Builder group) {

@@ -103,9 +103,7 @@ public final class Operations {
 
   private static List<Operation> reports() {
     return List.of(
-        define(
-                "status",
-                "Prints the state of each node; fails unless all can serve all their groups.")
+        define("status", "Prints the state of each node; fails unless all nodes are ready.")
             .reads((node, request) -> Effects.status(node))
             .shows((request, rows) ->
                 Views.withProblems(rows, "node", "address", "state", "version", "groups", "masters")

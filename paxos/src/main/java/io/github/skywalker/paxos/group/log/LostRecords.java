@@ -4,6 +4,7 @@ import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;
+import io.github.skywalker.storage.OfflineRecords;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.NavigableMap;
@@ -56,6 +57,9 @@ public final class LostRecords implements LogStore.DamagedGroupVisitor {
    */
   private long votersHint;
 
+  /** Whether the last state says that the replica was removed from this node. */
+  private boolean isRemoved;
+
   LostRecords() {}
 
   /** Reads the remaining records of a damaged group. */
@@ -65,11 +69,26 @@ public final class LostRecords implements LogStore.DamagedGroupVisitor {
     return losses;
   }
 
+  /** Reads the remaining records of a damaged group of a stopped node. */
+  public static LostRecords of(OfflineRecords records, int group) throws IOException {
+    LostRecords losses = new LostRecords();
+    records.readDamagedGroup(group, losses);
+    return losses;
+  }
+
   @Override
   public void record(LogRecord record) throws IOException {
     if (record.kind() == LogRecord.Kind.STATE) {
       LogRecordCodec.State state = LogRecordCodec.readState(record);
       add(state.stamp(), state.hint());
+      isRemoved = state.dropped();
+      return;
+    }
+    if (record.kind() == LogRecord.Kind.DROP) {
+      if (!isRemoved) { // Another history begins, such as that of a recovered catalog.
+        hint = 0;
+        votersHint = 0;
+      }
       return;
     }
     LogRecordCodec.Held held = LogRecordCodec.readHeld(record);

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 final class ExclusionReasons {
 
   private static final String MANAGED_STEPS =
-      "Stop this node, and start it with an empty data directory and the same address. Also delete"
-          + " the files that its machines keep elsewhere. It then joins with a new id, and copies"
+      "Stop this node. Move its data directory and the files that its machines keep elsewhere to"
+          + " another place: they may hold changes that the other nodes lack. Start it with an"
+          + " empty data directory and the same address. It then joins with a new id, and copies"
           + " its replicas from the other nodes. A group whose other members are no majority needs"
-          + " \"skywalker recover-group\"";
+          + " \"skywalker recover-group\". If nodes report different values, and no majority"
+          + " continues, make a new cluster with \"skywalker recover\" instead";
 
   /** A managed node that also has static groups needs the steps for those. */
   private final boolean isManaged;

@@ -24,6 +24,8 @@ final class LostRecordsTest {
 
   private static final Ballot LOW = new Ballot(0, 1, 1, 1);
   private static final Ballot HIGH = new Ballot(0, 2, 2, 1);
+  private static final LogRecord DROP =
+      new LogRecord(1, LogRecord.Kind.DROP, 0, LogRecord.EMPTY, LogRecord.EMPTY);
 
   private final LogRecordCodec records =
       new LogRecordCodec(
@@ -60,6 +62,19 @@ final class LostRecordsTest {
 
   private void left(Object... all) {
     left.addAll(Arrays.asList(all));
+  }
+
+  @Test
+  void theHintsOfAnErasedHistoryDoNotApplyToTheNextOne() throws IOException {
+    left(vote(9, 8, 0), DROP, vote(1, 0, 1), 3L);
+    assertEquals(0, losses().hint());
+    assertTrue(losses().isDoubtful(1));
+  }
+
+  @Test
+  void aReplicaThatWasRemovedKeepsItsHint() throws IOException {
+    left(vote(9, 8, 0), record(new Write.Promised(LOW, true, 9), LOW, 9, 1), DROP, 3L);
+    assertEquals(9, losses().hint());
   }
 
   @Test
