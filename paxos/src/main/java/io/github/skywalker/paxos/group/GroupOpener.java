@@ -78,6 +78,9 @@ public final class GroupOpener {
   /** The records that a damaged log has lost; null if it is intact, or its rest is unusable. */
   private @Nullable LostRecords losses;
 
+  /** Why the group may have lost votes for good; null if it has not. */
+  private @Nullable String damage;
+
   /** Creates an opener whose group calls {@code onNews} when the next heartbeat must report it. */
   public GroupOpener(
       GroupOptions group, NodeServices services, BiConsumer<Group, HeartbeatState.News> onNews) {
@@ -338,34 +341,24 @@ public final class GroupOpener {
             services.resources().world().clock(),
             (done, all) -> log.info("Group {}: replayed {} of {} instances", label(), done, all));
     String found = store.damageOf(group.id());
-    String damage = losses == null ? found : null;
-    boolean mayLackVotes = losses != null && !losses.canBeLearned();
-    long hint = 0; // Stays 0 if the remaining records of a damaged log cannot be used.
-    try {
-      if (losses != null) {
-        hint = losses.hint();
-      } else if (damage == null) {
-        hint = hint(stateHint, last, progress);
-      }
-    } catch (DamagedException unreadable) {
-      damage = unreadable.getMessage();
-    }
+    damage = losses != null && losses.canBeLearned() ? null : found;
+    long hint =
+        losses != null ? losses.hint() : found == null ? hint(stateHint, last, progress) : 0;
     // Machines that load a checkpoint again lose their later state.
     boolean isKept =
         kept != null && !kept.markers().isLoading() && opened.applier().machines().storeOwnState();
     long applied = isKept ? opened.applier().heldUpTo() : 0;
     String fault = kept == null ? null : restore(kept, hint, replica, opened);
     try {
-      if (fault == null && damage == null) {
+      if (fault == null && (found == null || losses != null)) {
         // Learned values must continue the chosen ones, and must not replace them. Rules X1, V1.
-        fault = replay(hint, mayLackVotes ? hint : last, replica, opened, progress);
+        fault = replay(hint, damage == null ? last : hint, replica, opened, progress);
       }
-      damage = mayLackVotes ? found : damage;
       if (fault == null && found == null && damage == null && !replica.onlyLearns()) {
         noteApplied(applied, last, replica);
       }
     } catch (DamagedException unreadable) {
-      damage = unreadable.getMessage();
+      noteDamage(unreadable);
     }
     if (damage != null) {
       Rare.reached("X1: a damaged log may have lost votes");
@@ -552,17 +545,33 @@ public final class GroupOpener {
    * is written only when all earlier instances are known to be chosen.
    */
   private long hint(long stateHint, long last, Progress progress) throws IOException {
-    LogRecord newest = last == 0 ? null : store.read(group.id(), last);
-    long hint =
-        newest == null ? stateHint : Math.max(stateHint, LogRecordCodec.readHeld(newest).hint());
+    LogRecordCodec.Held newest = last == 0 ? null : readable(last);
+    long hint = newest == null ? stateHint : Math.max(stateHint, newest.hint());
     for (long instance = hint + 1; instance <= last; instance++) {
       progress.reached(0, last); // Searching the log for hints replays nothing.
-      LogRecord record = instance == last ? newest : store.read(group.id(), instance);
-      if (record != null) {
-        LogRecordCodec.Held held = LogRecordCodec.readHeld(record);
+      LogRecordCodec.Held held = instance == last ? newest : readable(instance);
+      if (held != null) {
         hint = Math.max(hint, held.knownChosen(instance));
       }
     }
     return hint;
+  }
+
+  /**
+   * Returns the record of an instance; null if it is missing or unreadable. The hints of the other
+   * records still hold, and without them the log below the checkpoint would be deleted.
+   */
+  private LogRecordCodec.@Nullable Held readable(long instance) throws IOException {
+    try {
+      LogRecord record = store.read(group.id(), instance);
+      return record == null ? null : LogRecordCodec.readHeld(record);
+    } catch (DamagedException unreadable) {
+      noteDamage(unreadable);
+      return null;
+    }
+  }
+
+  private void noteDamage(DamagedException unreadable) {
+    damage = damage != null ? damage : unreadable.getMessage();
   }
 }
